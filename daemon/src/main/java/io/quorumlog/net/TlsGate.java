@@ -45,6 +45,9 @@ final class TlsGate implements AutoCloseable {
      */
     private static final int BEGUN_PER_ROUND = 8;
 
+    /** Handshakes that are under way at a time; one more ends the oldest. Each takes some 40 KB of the heap. */
+    private static final int MOST_SHAKING = 256;
+
     private static final class Guest {
         private final SocketChannel socket;
         private final PeerConnection dialed;
@@ -74,6 +77,9 @@ final class TlsGate implements AutoCloseable {
     private final Queue<Passed> passed = new ConcurrentLinkedQueue<>();
     /** Guests whose time is limited. All are given the same time, so the first is the first to be late. */
     private final ArrayDeque<Guest> hurried = new ArrayDeque<>();
+
+    /** Accepted guests whose handshake has begun, the oldest first. */
+    private final ArrayDeque<Guest> shaking = new ArrayDeque<>();
 
     private List<Passed> leaving = new ArrayList<>();
     private int begun;
@@ -261,6 +267,10 @@ final class TlsGate implements AutoCloseable {
                 return null; // The rest of its first message is still in the socket, so the next round finds it.
             }
             begun++;
+            if (shaking.size() == MOST_SHAKING) {
+                sendAway(shaking.peekFirst(), "too many TLS handshakes that do not end");
+            }
+            shaking.addLast(guest);
             guest.tls = TlsStream.server(guest.first, context, isForMembers);
         }
         final int awaited = guest.tls.handshake();
@@ -303,6 +313,7 @@ final class TlsGate implements AutoCloseable {
     private void leave(final Guest guest, final Wire wire, final String address, final String failure) {
         guest.hasLeft = true;
         hurried.remove(guest);
+        shaking.remove(guest);
         guest.key.cancel();
         leaving.add(new Passed(guest.socket, guest.dialed, wire, address, failure));
     }

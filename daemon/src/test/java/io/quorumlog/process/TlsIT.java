@@ -36,8 +36,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -49,12 +52,14 @@ import redis.clients.jedis.Jedis;
  * cluster, whose client port takes plain connections as well.
  */
 @Tag("bad-days")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TlsIT {
     private static final String PASSWORD = "password-of-app";
     private static final String NOAUTH = "NOAUTH Authentication required.";
     private static final List<String> REDIS_CLI = List.of("redis-cli");
     private static final int CROWD = 200;
     private static final int TIMES = 3;
+    private static final int STALLED = 3_000;
 
     /** The tests themselves come by plain TCP, as somebody who may do all. */
     private static final ProcessCluster CLUSTER = new ProcessCluster(3) {
@@ -363,6 +368,28 @@ final class TlsIT {
             threads.shutdownNow();
         }
         assertEquals(leader + " in term " + term, CLUSTER.leader() + " in term " + CLUSTER.term());
+    }
+
+    /** Comes last, for it uses up the lines that a node logs of refused clients. */
+    @Order(Integer.MAX_VALUE)
+    @Test
+    void handshakesThatNeverEndDoNotFillTheHeap() throws IOException {
+        final List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < STALLED; i++) {
+                final Socket socket = new Socket("127.0.0.1", CLUSTER.clientPort(leader));
+                stalled.add(socket);
+                socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1}); // the beginning of a record
+            }
+            untilTrue(
+                    "most to be closed",
+                    () -> Integer.parseInt(CLUSTER.status(leader).get("client_connections")) < STALLED / 10);
+            assertEquals("+PONG\r\n", answerToPing(socketsAs(user)));
+        } finally {
+            for (final Socket socket : stalled) {
+                socket.close();
+            }
+        }
     }
 
     private String answerToPing(final SocketFactory sockets) throws IOException {
