@@ -88,8 +88,10 @@ public final class AccessOptions {
         if (tls != null && !tls.equals(YES) && !tls.equals(NO)) {
             throw new IllegalArgumentException(Flag.TLS.variable() + "=" + tls + ": must be " + YES + " or " + NO);
         }
-        // The files may be a node's, whose client port speaks no TLS.
-        boolean hasFiles = (ca != null || cert != null) && !NO.equals(tls);
+        // The files may be a node's, whose client port speaks no TLS. Those that a flag names are meant.
+        boolean isAskedFor =
+                value(Flag.TLS_CA, given, Map.of()) != null || value(Flag.TLS_CERT, given, Map.of()) != null;
+        boolean hasFiles = isAskedFor || (ca != null || cert != null) && !NO.equals(tls);
         TlsFiles files = hasFiles ? new TlsFiles(cert, key, ca) : null;
         boolean hasTls = YES.equals(tls);
         String user = value(Flag.USER, given, environment);

@@ -46,6 +46,15 @@ class AccessOptionsTest {
         assertNull(off.tlsFiles());
     }
 
+    @Test
+    void variableDoesNotSwitchOffWhatAFlagAsksFor() {
+        Map<String, String> off = Map.of("QUORUMLOG_TLS", "no");
+
+        assertNotNull(of(Map.of("--tls-ca", "a.crt"), off).tlsFiles());
+        assertNotNull(
+                of(Map.of("--tls-cert", "a.crt", "--tls-key", "a.key"), off).tlsFiles());
+    }
+
     @ParameterizedTest
     @CsvSource({
         "QUORUMLOG_USER, app, user 'app' needs a password: set QUORUMLOG_PASSWORD",
