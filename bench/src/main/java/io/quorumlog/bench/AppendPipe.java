@@ -12,10 +12,9 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import org.agrona.BitUtil;
 
 /**
  * One connection that pipelines equal appends, and costs next to nothing. The load shares the processor with the nodes,
@@ -31,16 +30,17 @@ final class AppendPipe implements AutoCloseable {
 
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int SLOTS = 64 * 1024;
     private static final int REQUESTS_BYTES = 256 * 1024;
     private static final int REPLIES_BYTES = 64 * 1024;
+    private static final int REPLY_BYTES = 64;
 
     private final SocketChannel channel;
     private final TlsStream tls; // null: plain
     private ByteChannel stream;
     private final int requestBytes;
     private final ByteBuffer requests; // whole ones, one after another
-    private final ByteBuffer replies = ByteBuffer.allocateDirect(REPLIES_BYTES);
+    private final ByteBuffer replies;
+    private final int replyLines;
     private final StringBuilder refusal = new StringBuilder();
 
     // Only for the thread that sends.
@@ -48,8 +48,8 @@ final class AppendPipe implements AutoCloseable {
     private int phase; // bytes of the next request that have been written
 
     // A slot is written by the sender before it raises the number of slots.
-    private final long[] sentNs = new long[SLOTS];
-    private final int[] counts = new int[SLOTS];
+    private final long[] sentNs;
+    private final int[] counts;
     private volatile long slots;
     private volatile long added;
     private volatile long answered;
@@ -59,12 +59,21 @@ final class AppendPipe implements AutoCloseable {
     private long slot;
     private int takenOfSlot;
     private boolean isLineStart = true;
+    private int linesOfNextReply;
 
-    /** Connects, in blocking mode. */
-    AppendPipe(final InetSocketAddress leader, final Access access, final int payloadBytes) throws IOException {
-        requests = requests(payloadBytes);
-        requestBytes = requests.limit();
-        requests.clear();
+    /**
+     * Connects, in blocking mode.
+     *
+     * @param mostInFlight sizes the buffers, so that a thousand connections with one append each stay small
+     */
+    AppendPipe(final InetSocketAddress leader, final Access access, final Append append, final int mostInFlight)
+            throws IOException {
+        requestBytes = append.request().length;
+        replyLines = append.replyLines();
+        requests = append.repeated(Math.min(mostInFlight, Math.max(1, REQUESTS_BYTES / requestBytes)));
+        replies = ByteBuffer.allocateDirect(Math.min(REPLIES_BYTES / REPLY_BYTES, mostInFlight) * REPLY_BYTES);
+        counts = new int[BitUtil.findNextPositivePowerOfTwo(mostInFlight)];
+        sentNs = new long[counts.length];
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
         final NodeConnection connection =
                 NodeConnection.open(new ServerAddress(leader.getHostString(), leader.getPort()), access, deadlineNs);
@@ -84,20 +93,6 @@ final class AppendPipe implements AutoCloseable {
             connection.close();
             throw e;
         }
-    }
-
-    /** A buffer with as many requests as fit; its limit is behind the first. */
-    private static ByteBuffer requests(final int payloadBytes) {
-        final byte[] head = ("*2\r\n$6\r\nAPPEND\r\n$" + payloadBytes + "\r\n").getBytes(StandardCharsets.US_ASCII);
-        final byte[] payload = new byte[payloadBytes];
-        new Random(payloadBytes).nextBytes(payload);
-        final int length = head.length + payloadBytes + 2;
-        final int copies = Math.max(1, REQUESTS_BYTES / length);
-        final ByteBuffer buffer = ByteBuffer.allocateDirect(copies * length);
-        for (int i = 0; i < copies; i++) {
-            buffer.put(head).put(payload).put((byte) '\r').put((byte) '\n');
-        }
-        return buffer.limit(length);
     }
 
     /** A histogram for {@link #receive}, of ns. */
@@ -125,7 +120,7 @@ final class AppendPipe implements AutoCloseable {
 
     /** Whether another {@link #add} is possible. */
     boolean hasRoom() {
-        return inFlight() < SLOTS; // Each slot holds one append or more.
+        return inFlight() < counts.length; // Each slot holds one append or more.
     }
 
     /**
@@ -134,7 +129,7 @@ final class AppendPipe implements AutoCloseable {
      * @param timeNs the {@code System.nanoTime()} from which on their latency counts
      */
     void add(final int count, final long timeNs) {
-        final int next = (int) (slots & SLOTS - 1);
+        final int next = (int) (slots & counts.length - 1);
         sentNs[next] = timeNs;
         counts[next] = count;
         slots++;
@@ -192,14 +187,14 @@ final class AppendPipe implements AutoCloseable {
             throw new EOFException("the node has closed the connection");
         }
         final long nowNs = System.nanoTime();
-        int lines = 0;
+        int lines = linesOfNextReply;
         boolean isStart = isLineStart;
         for (int i = 0; i < length; i++) {
             final byte b = replies.get(i);
-            if (isStart && b != ':' || refusal.length() > 0) {
+            if (isStart && b == '-' || refusal.length() > 0) {
                 refusal.append((char) b);
                 if (b == '\n') {
-                    record(lines, nowNs, latencies);
+                    record(lines / replyLines, nowNs, latencies);
                     throw new RefusedException(refusal.toString().strip());
                 }
             }
@@ -209,8 +204,9 @@ final class AppendPipe implements AutoCloseable {
             }
         }
         isLineStart = isStart;
-        record(lines, nowNs, latencies);
-        return lines;
+        linesOfNextReply = lines % replyLines;
+        record(lines / replyLines, nowNs, latencies);
+        return lines / replyLines;
     }
 
     private void record(final int acknowledged, final long nowNs, final Histogram latencies) {
@@ -220,7 +216,7 @@ final class AppendPipe implements AutoCloseable {
         }
         int left = acknowledged;
         while (left > 0) {
-            final int at = (int) (slot & SLOTS - 1);
+            final int at = (int) (slot & counts.length - 1);
             final int taken = Math.min(left, counts[at] - takenOfSlot);
             if (sentNs[at] - recordFromNs >= 0) {
                 latencies.recordValueWithCount(Math.min(nowNs - sentNs[at], LONGEST_NS), taken);

@@ -9,7 +9,6 @@ import io.quorumlog.store.LogDirectory;
 import io.quorumlog.store.OpenedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +34,7 @@ final class BenchLog implements AutoCloseable {
 
     /** @param payloadBytes payload of each entry */
     BenchLog(final int payloadBytes) throws IOException {
-        Files.createDirectories(LocalCluster.directory());
-        final Path directory = Files.createTempDirectory(LocalCluster.directory(), "log");
+        final Path directory = LocalCluster.newDirectory("log");
         guard = new ProcessGuard(directory);
         final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
         opened = LogDirectory.open(directory, identity, MAX_RECORD_BYTES);

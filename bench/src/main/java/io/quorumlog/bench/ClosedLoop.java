@@ -30,16 +30,16 @@ final class ClosedLoop implements AutoCloseable {
     /** @param inFlight appends in flight over all connections; a multiple of their number */
     ClosedLoop(final InetSocketAddress leader, final int connections, final int inFlight, final int payloadBytes)
             throws IOException {
-        this(leader, Access.ANONYMOUS, connections, inFlight, payloadBytes);
+        this(leader, Access.ANONYMOUS, connections, inFlight, Append.of(payloadBytes));
     }
 
-    /** The same for a guarded cluster. */
+    /** The same for a guarded cluster, or for another server. */
     ClosedLoop(
             final InetSocketAddress leader,
             final Access access,
             final int connections,
             final int inFlight,
-            final int payloadBytes)
+            final Append append)
             throws IOException {
         if (inFlight < connections || inFlight % connections != 0) {
             throw new IllegalArgumentException(
@@ -48,7 +48,7 @@ final class ClosedLoop implements AutoCloseable {
         perPipe = inFlight / connections;
         selector = connections == 1 ? null : Selector.open();
         for (int i = 0; i < connections; i++) {
-            final AppendPipe pipe = new AppendPipe(leader, access, payloadBytes);
+            final AppendPipe pipe = new AppendPipe(leader, access, append, perPipe);
             pipes.add(pipe);
             if (selector != null) {
                 pipe.register(selector);

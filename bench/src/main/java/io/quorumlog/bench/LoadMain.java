@@ -150,7 +150,7 @@ final class LoadMain implements Callable<Integer> {
         if (leader == null) {
             throw new IOException("none of " + members + " leads");
         }
-        try (ClosedLoop load = new ClosedLoop(leader, access, pipes, inFlight, payloadBytes)) {
+        try (ClosedLoop load = new ClosedLoop(leader, access, pipes, inFlight, Append.of(payloadBytes))) {
             return load.run(warmUpNs, measureNs);
         }
     }

@@ -35,7 +35,7 @@ record LoadResult(Histogram latencies, long durationNs, long unanswered) {
     String latencyText() {
         final StringBuilder text = new StringBuilder();
         for (int i = 0; i < NAMES.length; i++) {
-            text.append(String.format(Locale.ROOT, " %s %.3f", NAMES[i], percentileMs(i)));
+            text.append(String.format(Locale.ROOT, " %s %.3f", NAMES[i], percentileMs(PERCENTILES[i])));
         }
         return text.toString();
     }
@@ -51,12 +51,13 @@ record LoadResult(Histogram latencies, long durationNs, long unanswered) {
                 appendsPerSecond(),
                 unanswered));
         for (int i = 0; i < NAMES.length; i++) {
-            json.append(String.format(Locale.ROOT, "%s\"%s\":%.6f", i == 0 ? "" : ",", NAMES[i], percentileMs(i)));
+            json.append(String.format(
+                    Locale.ROOT, "%s\"%s\":%.6f", i == 0 ? "" : ",", NAMES[i], percentileMs(PERCENTILES[i])));
         }
         return json.append('}').toString();
     }
 
-    private double percentileMs(final int i) {
-        return latencies.getValueAtPercentile(PERCENTILES[i]) / NS_PER_MS;
+    double percentileMs(final double percentile) {
+        return latencies.getValueAtPercentile(percentile) / NS_PER_MS;
     }
 }

@@ -39,6 +39,7 @@ final class LocalCluster implements AutoCloseable {
 
     private static final int LAST_PORT = 32_000;
 
+    private final Path clone;
     private final Path directory;
     private final ProcessGuard guard;
     private final List<String> settings;
@@ -46,11 +47,10 @@ final class LocalCluster implements AutoCloseable {
     private final Map<Integer, Process> processes = new TreeMap<>();
     private final StringBuilder members = new StringBuilder();
 
-    private LocalCluster(final int size, final List<String> settings) throws IOException {
+    private LocalCluster(final Path clone, final int size, final List<String> settings) throws IOException {
+        this.clone = clone;
         this.settings = settings;
-        final Path parent = directory();
-        Files.createDirectories(parent);
-        directory = Files.createTempDirectory(parent, "cluster");
+        directory = newDirectory("cluster");
         guard = new ProcessGuard(directory);
         final List<Integer> ports = freePorts(2 * size);
         for (int id = 1; id <= size; id++) {
@@ -68,8 +68,13 @@ final class LocalCluster implements AutoCloseable {
      * @param settings flags that every node gets, such as {@code --durability page-cache}
      */
     static LocalCluster launch(final int size, final String... settings) {
+        return launch(root(), size, settings);
+    }
+
+    /** The same with the program of another clone. */
+    static LocalCluster launch(final Path clone, final int size, final String... settings) {
         try {
-            final LocalCluster cluster = new LocalCluster(size, List.of(settings));
+            final LocalCluster cluster = new LocalCluster(clone, size, List.of(settings));
             try {
                 for (int id = 1; id <= size; id++) {
                     cluster.start(id);
@@ -86,13 +91,19 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Where benchmarks write. */
-    static Path directory() {
+    private static Path directory() {
         return Path.of(System.getProperty(
                         "quorumlog.bench.dir", root().resolve("data/bench").toString()))
                 .toAbsolutePath();
     }
 
-    private static Path root() {
+    /** Makes an empty directory there. */
+    static Path newDirectory(final String prefix) throws IOException {
+        return Files.createTempDirectory(Files.createDirectories(directory()), prefix);
+    }
+
+    /** The clone that this program is of. */
+    static Path root() {
         return Path.of(System.getProperty("quorumlog.root", ""));
     }
 
@@ -185,7 +196,7 @@ final class LocalCluster implements AutoCloseable {
     /** Starts a member on what its directory holds; does not wait. */
     void start(final int id) throws IOException {
         final List<String> command = new ArrayList<>(List.of(
-                root().resolve("scripts/node").toAbsolutePath().toString(),
+                clone.resolve("scripts/node").toAbsolutePath().toString(),
                 "--node-id=" + id,
                 "--cluster=" + members,
                 "--data-dir=" + dataDirectory(id)));
@@ -197,6 +208,10 @@ final class LocalCluster implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
         processes.put(id, builder.start());
         guard.watch(processes.values());
+    }
+
+    ProcessHandle process(final int id) {
+        return processes.get(id).toHandle();
     }
 
     /** SIGKILL; does not wait. */

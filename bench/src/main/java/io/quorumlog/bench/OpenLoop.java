@@ -33,10 +33,13 @@ final class OpenLoop implements AutoCloseable {
 
     private static final long LEADER_PAUSE_NS = 1_000_000;
 
+    private static final int MOST_IN_FLIGHT = 64 * 1024;
+
     private final List<InetSocketAddress> servers;
+    private final boolean isCluster;
     private final Access access;
     private final int connections;
-    private final int payloadBytes;
+    private final Append append;
     private final Histogram latencies = AppendPipe.newHistogram();
     private final List<Receiver> receivers = new ArrayList<>();
     private long recordFromNs;
@@ -51,10 +54,25 @@ final class OpenLoop implements AutoCloseable {
     /** The same for a guarded cluster. */
     OpenLoop(
             final List<InetSocketAddress> servers, final Access access, final int connections, final int payloadBytes) {
+        this(servers, true, access, connections, Append.of(payloadBytes));
+    }
+
+    /** One connection to one server, which is not asked whether it leads. */
+    OpenLoop(final InetSocketAddress server, final Append append) {
+        this(List.of(server), false, Access.ANONYMOUS, 1, append);
+    }
+
+    private OpenLoop(
+            final List<InetSocketAddress> servers,
+            final boolean isCluster,
+            final Access access,
+            final int connections,
+            final Append append) {
         this.servers = servers;
+        this.isCluster = isCluster;
         this.access = access;
         this.connections = connections;
-        this.payloadBytes = payloadBytes;
+        this.append = append;
     }
 
     /**
@@ -147,11 +165,11 @@ final class OpenLoop implements AutoCloseable {
     private void connect() throws IOException {
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
         while (System.nanoTime() - deadlineNs < 0) {
-            final InetSocketAddress leader = NodeQuery.findLeader(servers, access);
+            final InetSocketAddress leader = isCluster ? NodeQuery.findLeader(servers, access) : servers.get(0);
             if (leader != null) {
                 try {
                     for (int i = 0; i < connections; i++) {
-                        receivers.add(new Receiver(new AppendPipe(leader, access, payloadBytes)));
+                        receivers.add(new Receiver(new AppendPipe(leader, access, append, MOST_IN_FLIGHT)));
                     }
                     return;
                 } catch (final IOException gone) {

@@ -46,7 +46,7 @@ final class BenchIT {
         final Outcome help = run("help");
 
         assertEquals(0, help.status, help.output);
-        for (final String command : List.of("commit", "election", "read", "micro", "load", "catch-up")) {
+        for (final String command : List.of("commit", "election", "read", "micro", "load", "catch-up", "clients")) {
             assertTrue(help.output.contains("scripts/bench " + command), help.output);
         }
         assertEquals(help, run());
@@ -61,6 +61,7 @@ final class BenchIT {
                 "load --rate -1",
                 "load --inflight 9",
                 "load --servers nowhere",
+                "clients --rows 7",
                 "catch-up --log-mb 0",
                 "catch-up --rounds x"
             })
@@ -165,6 +166,19 @@ final class BenchIT {
         assertEquals(0, outcome.status, outcome.output);
         assertTrue(
                 outcome.output.matches("(?s).* 500 while .* in .* s: [1-9]\\d* MB/s.*meanwhile: .*"), outcome.output);
+        assertEquals(List.of(), left(), outcome.output);
+    }
+
+    @Test
+    @Tag("bad-days")
+    void ordinaryClientsAreMeasuredInRatios() {
+        final Outcome outcome =
+                run("clients --redis none --rounds 1 --seconds 0.3 --rows 1,50,tails-0,tails-50".split(" "));
+
+        assertEquals(0, outcome.status, outcome.output);
+        assertTrue(
+                outcome.output.matches("(?s).*bare fdatasync .* by this: rate \\d.*50 clients.* without tails: \\d.*"),
+                outcome.output);
         assertEquals(List.of(), left(), outcome.output);
     }
 

@@ -1,0 +1,50 @@
+package io.quorumlog.bench;
+
+import io.quorumlog.client.internal.Access;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A row of {@code scripts/bench clients}.
+ *
+ * @param inFlight appends in flight over all writers; 0 for a fixed rate
+ */
+record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
+    static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
+    static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, nobody reads", 1, 0, 0);
+    static final List<ClientLoad> ALL = List.of(
+            ONE,
+            new ClientLoad("50", "50 clients, one append each", 50, 50, 0),
+            new ClientLoad("1000", "1,000 clients, one append each", 1000, 1000, 0),
+            UNREAD,
+            new ClientLoad("tails-50", "1 client at 2,000/s, 50 tails", 1, 0, 50),
+            new ClientLoad("tails-200", "1 client at 2,000/s, 200 tails", 1, 0, 200),
+            new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0));
+
+    private static final int RATE = 2000;
+    private static final int WARM_UP_SHARE = 4;
+
+    boolean hasFixedRate() {
+        return inFlight == 0;
+    }
+
+    /** @throws IOException also if an append was not acknowledged, or a tail has not got the entries */
+    LoadResult run(final Contender.Target target, final long measureNs) throws IOException {
+        final long warmUpNs = measureNs / WARM_UP_SHARE;
+        if (!hasFixedRate()) {
+            try (ClosedLoop load =
+                    new ClosedLoop(target.address(), Access.ANONYMOUS, writers, inFlight, target.append())) {
+                return load.run(warmUpNs, measureNs);
+            }
+        }
+        try (Crowd readers = new Crowd(target.address(), tails, target.follow());
+                OpenLoop load = new OpenLoop(target.address(), target.followedAppend())) {
+            final LoadResult result = load.run(RATE, warmUpNs, measureNs);
+            if (result.unanswered() > 0) {
+                throw new IOException(title + ": " + result.unanswered() + " appends were not acknowledged");
+            }
+            readers.awaitBytes(result.latencies().getTotalCount() * Contender.PAYLOAD_BYTES);
+            return result;
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.quorumlog.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code scripts/bench clients}: the loads of ordinary programs, at this build and at others. A machine's speed changes
+ * within minutes, so the contenders take short turns, and only figures of the same round are divided.
+ */
+@Command(
+        name = "scripts/bench clients",
+        description = {
+            "Many clients with one append each, and many tails, at three flushed nodes. In turn with one Redis that has"
+                    + " appendfsync always, where that is installed. Prints medians, and ratios with their range."
+        },
+        sortOptions = false)
+final class ClientsMain implements Callable<Integer> {
+    private static final String OWN = "quorumlog";
+    private static final String DISK = "bare fdatasync";
+    private static final String REDIS = "redis-server";
+    private static final List<String> ROWS = Stream.concat(
+                    ClientLoad.ALL.stream().map(ClientLoad::name), Stream.of(RestingClients.NAME))
+            .toList();
+
+    @Option(
+            names = "--rows",
+            paramLabel = "ROW",
+            split = ",",
+            description = "of 1, 50, 1000, tails-0, tails-50, tails-200, pipelines, rest; default: all")
+    private List<String> rows = new ArrayList<>();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "7",
+            description = "turns that each has in a row; default: 7")
+    private int rounds;
+
+    @Option(names = "--seconds", paramLabel = "S", defaultValue = "1", description = "of a turn; default: 1")
+    private double seconds;
+
+    @Option(
+            names = "--redis",
+            paramLabel = "PROGRAM",
+            description = "default: redis-server, if there is one; none: without")
+    private String redis;
+
+    @Option(
+            names = "--against",
+            paramLabel = "CLONE",
+            description = "another clone of quorumlog, built, that takes turns, too")
+    private List<Path> clones = new ArrayList<>();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "print this")
+    private boolean help;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final List<Contender> contenders = new ArrayList<>();
+
+    private ClientsMain() {}
+
+    /** Runs it and ends the process: 0, 1 if it failed, 2 for wrong arguments. */
+    public static void main(final String[] arguments) {
+        System.exit(Program.run("clients", new ClientsMain(), arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Program.check(spec, ROWS.containsAll(rows), "--rows", "must be of " + String.join(", ", ROWS));
+        Program.check(spec, rounds > 0, "--rounds", "must be above 0");
+        Program.check(spec, seconds > 0, "--seconds", "must be above 0");
+        for (final Path clone : clones) {
+            Program.check(
+                    spec,
+                    Files.isExecutable(clone.resolve("scripts/node")),
+                    "--against",
+                    clone + " has no scripts/node");
+        }
+        try {
+            launch();
+            measureAll();
+        } finally {
+            contenders.forEach(Contender::close);
+        }
+        return 0;
+    }
+
+    private void launch() throws IOException {
+        contenders.add(ClusterContender.launch(OWN, LocalCluster.root()));
+        clones.stream()
+                .map(clone -> clone.toAbsolutePath().normalize())
+                .distinct()
+                .forEach(clone -> contenders.add(ClusterContender.launch(clone.toString(), clone)));
+        if (redis == null) {
+            try {
+                contenders.add(new RedisContender(REDIS));
+            } catch (final IOException e) {
+                System.out.println("without Redis: " + e.getMessage());
+            }
+        } else if (!redis.equals("none")) {
+            contenders.add(new RedisContender(redis));
+        }
+    }
+
+    private void measureAll() throws IOException, InterruptedException {
+        Map<String, Series> unread = Map.of();
+        for (final ClientLoad load : ClientLoad.ALL) {
+            if (isWanted(load.name())) {
+                System.out.println(load.title());
+                final Map<String, Series> results = measure(load);
+                print(load, results, load.tails() > 0 ? unread : Map.of());
+                unread = load == ClientLoad.UNREAD ? results : unread;
+            }
+        }
+        if (isWanted(RestingClients.NAME)) {
+            System.out.println(RestingClients.TITLE);
+            for (final Contender contender : contenders) {
+                printLine(contender.name(), RestingClients.run(contender.prepare(), rounds * turnNs()));
+            }
+        }
+    }
+
+    private boolean isWanted(final String row) {
+        return rows.isEmpty() || rows.contains(row);
+    }
+
+    private long turnNs() {
+        return (long) (seconds * TimeUnit.SECONDS.toNanos(1));
+    }
+
+    private Map<String, Series> measure(final ClientLoad load) throws IOException {
+        final Map<String, Series> results = new LinkedHashMap<>();
+        for (final Contender contender : contenders) {
+            load.run(contender.prepare(), rounds * turnNs() / 2); // for the JVMs to compile
+            results.put(contender.name(), new Series());
+        }
+        final List<Contender> order = new ArrayList<>(contenders);
+        for (int round = 0; round < rounds; round++) {
+            for (final Contender contender : order) {
+                results.get(contender.name()).add(load.run(contender.prepare(), turnNs()));
+            }
+            if (load == ClientLoad.ONE) {
+                results.computeIfAbsent(DISK, name -> new Series())
+                        .add(BareFlush.run(Contender.PAYLOAD_BYTES, turnNs()));
+            }
+            Collections.reverse(order);
+        }
+        return results;
+    }
+
+    private static void print(
+            final ClientLoad load, final Map<String, Series> results, final Map<String, Series> unread) {
+        final Series own = results.get(OWN);
+        results.forEach((name, series) -> {
+            final StringBuilder line = new StringBuilder(series.text());
+            if (unread.containsKey(name)) {
+                line.append("  p50 by that without tails: ").append(series.ratioTo(unread.get(name), Series.P50));
+            }
+            if (series != own) {
+                line.append("  ").append(OWN).append(" by this:");
+                if (!load.hasFixedRate()) {
+                    line.append(" rate ")
+                            .append(own.ratioTo(series, Series.RATE))
+                            .append(',');
+                }
+                line.append(" p50 ").append(own.ratioTo(series, Series.P50));
+            }
+            printLine(name, line.toString());
+        });
+    }
+
+    private static void printLine(final String name, final String figures) {
+        System.out.printf("  %-16s %s%n", name, figures);
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorumlog.bench;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+
+/** A log that runs on this machine, and is measured in turn with others. */
+interface Contender extends AutoCloseable {
+    int PAYLOAD_BYTES = 128;
+
+    String name();
+
+    /** Waits until it is ready for the next load, and says how that reaches it. */
+    Target prepare() throws IOException;
+
+    @Override
+    void close();
+
+    /**
+     * @param process the one that serves the address
+     * @param append makes an entry durable
+     * @param followedAppend also brings the entry to those who follow the log
+     * @param follow the command by which a connection gets all entries from now on
+     */
+    record Target(
+            InetSocketAddress address, ProcessHandle process, Append append, Append followedAppend, String follow) {}
+}

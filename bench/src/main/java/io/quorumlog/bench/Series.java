@@ -1,0 +1,50 @@
+package io.quorumlog.bench;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** One load's results at one contender, round by round. */
+final class Series {
+    static final ToDoubleFunction<LoadResult> RATE = LoadResult::appendsPerSecond;
+    static final ToDoubleFunction<LoadResult> P50 = result -> result.percentileMs(50);
+    static final ToDoubleFunction<LoadResult> P99 = result -> result.percentileMs(99);
+
+    private final List<LoadResult> rounds = new ArrayList<>();
+
+    void add(final LoadResult result) {
+        rounds.add(result);
+    }
+
+    /** The medians of the rounds' figures. */
+    String text() {
+        return String.format(
+                Locale.ROOT, "%,9.0f/s  p50 %6.3f ms  p99 %6.2f ms", median(RATE), median(P50), median(P99));
+    }
+
+    /** A figure by that of another series in the same round: the median, the least and the greatest. */
+    String ratioTo(final Series other, final ToDoubleFunction<LoadResult> figure) {
+        final double[] ratios = IntStream.range(0, rounds.size())
+                .mapToDouble(i -> figure.applyAsDouble(rounds.get(i)) / figure.applyAsDouble(other.rounds.get(i)))
+                .sorted()
+                .toArray();
+        return String.format(
+                Locale.ROOT,
+                "%.2f (%.2f to %.2f)",
+                median(DoubleStream.of(ratios)),
+                ratios[0],
+                ratios[ratios.length - 1]);
+    }
+
+    private double median(final ToDoubleFunction<LoadResult> figure) {
+        return median(rounds.stream().mapToDouble(figure));
+    }
+
+    private static double median(final DoubleStream values) {
+        final double[] sorted = values.sorted().toArray();
+        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}
