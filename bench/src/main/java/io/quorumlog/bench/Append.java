@@ -1,6 +1,6 @@
 package io.quorumlog.bench;
 
-import java.io.ByteArrayOutputStream;
+import io.quorumlog.client.internal.Requests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -18,21 +18,18 @@ record Append(byte[] request, int replyLines) {
 
     /** A command whose last argument is the payload. */
     static Append of(final int payloadBytes, final int replyLines, final String... words) {
-        final StringBuilder head = new StringBuilder("*" + (words.length + 1) + "\r\n");
-        for (final String word : words) {
-            head.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        final byte[][] arguments = new byte[words.length + 1][];
+        for (int i = 0; i < words.length; i++) {
+            arguments[i] = words[i].getBytes(StandardCharsets.US_ASCII);
         }
-        head.append('$').append(payloadBytes).append("\r\n");
-        final byte[] payload = new byte[payloadBytes];
-        new Random(payloadBytes).nextBytes(payload);
-        return new Append(
-                joined(head.toString().getBytes(StandardCharsets.US_ASCII), payload, new byte[] {'\r', '\n'}),
-                replyLines);
+        arguments[words.length] = new byte[payloadBytes];
+        new Random(payloadBytes).nextBytes(arguments[words.length]);
+        return new Append(Requests.of(arguments), replyLines);
     }
 
     /** This command and another one, which count as one append. */
     Append and(final Append next) {
-        return new Append(joined(request, next.request), replyLines + next.replyLines);
+        return new Append(Requests.joined(request, next.request), replyLines + next.replyLines);
     }
 
     /** So many requests, one after another. */
@@ -42,13 +39,5 @@ record Append(byte[] request, int replyLines) {
             buffer.put(request);
         }
         return buffer.clear();
-    }
-
-    private static byte[] joined(final byte[]... parts) {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        for (final byte[] part : parts) {
-            bytes.writeBytes(part);
-        }
-        return bytes.toByteArray();
     }
 }
