@@ -191,7 +191,7 @@ final class AppendPipe implements AutoCloseable {
         boolean isStart = isLineStart;
         for (int i = 0; i < length; i++) {
             final byte b = replies.get(i);
-            if (isStart && b == '-' || refusal.length() > 0) {
+            if (isStart && isRefusal(b) || refusal.length() > 0) {
                 refusal.append((char) b);
                 if (b == '\n') {
                     record(lines / replyLines, nowNs, latencies);
@@ -207,6 +207,11 @@ final class AppendPipe implements AutoCloseable {
         linesOfNextReply = lines % replyLines;
         record(lines / replyLines, nowNs, latencies);
         return lines / replyLines;
+    }
+
+    /** A reply of one line must be a number. Longer replies have lines of several kinds. */
+    private boolean isRefusal(final byte firstOfLine) {
+        return replyLines == 1 ? firstOfLine != ':' : firstOfLine == '-';
     }
 
     private void record(final int acknowledged, final long nowNs, final Histogram latencies) {
