@@ -6,6 +6,7 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.SelectionKey;
 import java.security.cert.X509Certificate;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -28,13 +29,15 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
     private static final ByteBuffer[] NOTHING = {ByteBuffer.allocate(0)};
 
     private final TlsChannel tls;
+    private final RecordBuffers buffers = new RecordBuffers();
     private boolean mayHoldBytes = true;
+    private boolean hasRead;
     private boolean hasUnwritten;
     /** An answer that TLS itself gives must leave before reading goes on. */
     private boolean isReadHeldUp;
 
-    private TlsStream(final TlsChannel tls) {
-        this.tls = tls;
+    private TlsStream(final Function<RecordBuffers, TlsChannel> channel) {
+        this.tls = channel.apply(buffers);
     }
 
     /**
@@ -60,9 +63,9 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
     }
 
     private static TlsStream dialed(final ByteChannel socket, final SSLEngine engine) {
-        return new TlsStream(ClientTlsChannel.newBuilder(socket, engine)
-                .withPlainBufferAllocator(RecordBuffers.SHARED)
-                .withEncryptedBufferAllocator(RecordBuffers.SHARED)
+        return new TlsStream(buffers -> ClientTlsChannel.newBuilder(socket, engine)
+                .withPlainBufferAllocator(buffers)
+                .withEncryptedBufferAllocator(buffers)
                 .build());
     }
 
@@ -73,10 +76,10 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
      * @param needsCertificate whether it is refused without one
      */
     public static TlsStream server(final ByteChannel socket, final TlsContext context, final boolean needsCertificate) {
-        return new TlsStream(ServerTlsChannel.newBuilder(socket, context.current())
+        return new TlsStream(buffers -> ServerTlsChannel.newBuilder(socket, context.current())
                 .withEngineFactory(from -> accepting(from, context.hasSigners(), needsCertificate))
-                .withPlainBufferAllocator(RecordBuffers.SHARED)
-                .withEncryptedBufferAllocator(RecordBuffers.SHARED)
+                .withPlainBufferAllocator(buffers)
+                .withEncryptedBufferAllocator(buffers)
                 .build());
     }
 
@@ -145,7 +148,7 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
             return 0;
         }
         try {
-            final int count = tls.read(target);
+            final int count = hasRead ? tls.read(target) : readFirstByte(target);
             mayHoldBytes = count > 0;
             return count;
         } catch (final NeedsReadException e) {
@@ -159,9 +162,29 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
         }
     }
 
+    /**
+     * The library takes a buffer in the handshake, and gives it back only after a record has gone through it. A target that
+     * is too small makes the first record do so. Otherwise each connection would hold that buffer for life.
+     */
+    private int readFirstByte(final ByteBuffer target) throws IOException {
+        final int limit = target.limit();
+        try {
+            final int count = tls.read(target.limit(target.position() + 1));
+            hasRead = true;
+            return count;
+        } finally {
+            target.limit(limit);
+        }
+    }
+
     /** Whether a read may give bytes although the socket has none. It is certain only after a read that gave 0. */
     public boolean mayHoldBytes() {
         return mayHoldBytes;
+    }
+
+    /** Bytes of the heap in which records wait here: to be whole, to be read, or for the socket. */
+    public int bufferBytes() {
+        return buffers.takenBytes();
     }
 
     @Override

@@ -122,6 +122,20 @@ final class TlsStreamTest {
     }
 
     @Test
+    void connectionAtRestHoldsNoBuffer() throws IOException {
+        final TlsStream[] ends = connect(node, user, "localhost");
+        final ByteBuffer space = ByteBuffer.allocate(MOST_BYTES);
+
+        ends[1].write(ByteBuffer.allocate(6));
+        while (space.position() < 6) {
+            ends[1].flush();
+            ends[0].read(space);
+        }
+
+        assertEquals(0, ends[0].bufferBytes());
+    }
+
+    @Test
     void certificateOfTheOtherEndIsKnown() throws IOException {
         final TlsStream[] ends = connect(node, user, "127.0.0.1");
         assertEquals("ops", CertificateNames.commonName(ends[0].certificate()));
