@@ -43,6 +43,9 @@ public final class TlsContext {
     private final TlsFiles files;
     private Contents contents;
     private Contents seen;
+    /** What was wrong at the last look; null if nothing was. */
+    private String trouble;
+
     private volatile SSLContext current;
     private volatile Instant expiry;
 
@@ -79,17 +82,31 @@ public final class TlsContext {
      *
      * @return whether there is a new context
      * @throws IOException in one line, if there is something wrong with the new files: the old context stays. Thrown once
-     *     for the same contents.
+     *     for the same fault. The files are tried again at each look, because a certificate may become valid.
      */
     public synchronized boolean renew() throws IOException {
+        final String told = trouble;
+        trouble = null;
+        try {
+            return takeIfChanged();
+        } catch (final IOException e) {
+            trouble = String.valueOf(e.getMessage());
+            if (trouble.equals(told)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private boolean takeIfChanged() throws IOException {
         final Contents found = Contents.read(files);
         final boolean isSteady = found.areSame(seen);
         seen = found;
         if (!isSteady || found.areSame(contents)) {
             return false;
         }
-        contents = found;
         take(found);
+        contents = found;
         return true;
     }
 

@@ -63,6 +63,11 @@ final class TlsContextTest {
         assertSays("tls-cert=", assertThrows(IOException.class, context::renew).getMessage());
         assertFalse(context.renew(), "the same fault is told once");
         assertSame(second, context.current());
+
+        Files.delete(renewed.cert());
+        assertSays(
+                "no such file", assertThrows(IOException.class, context::renew).getMessage());
+        assertFalse(context.renew(), "a missing file is told once");
     }
 
     @ParameterizedTest
