@@ -101,6 +101,22 @@ class LoginTest {
     }
 
     @Test
+    void foreignServerIsNotTakenForOneThatRefuses() {
+        AtomicInteger foreignAnswers = new AtomicInteger(4);
+        for (var node : List.of(a, b)) {
+            node.script((words, session) -> {
+                boolean isForeign = words.get(0).equals("STATUS") && foreignAnswers.getAndDecrement() > 0;
+                if (isForeign) {
+                    session.reply("-ERR unknown command 'STATUS'\r\n");
+                }
+                return isForeign;
+            });
+        }
+
+        assertEquals(1, client("secret").append(bytes("x")));
+    }
+
+    @Test
     void othersAreAskedWhenOneNodeRefuses() {
         a.follows(b).serveOnly("app", "the one before");
         b.leads();

@@ -156,7 +156,9 @@ public final class NodeConnection implements AutoCloseable {
         Reply reply = receive(deadlineNs + computedNs);
         computedNs = 0;
         if (reply instanceof Reply.Failure failure) {
-            throw refusal(failure);
+            throw isUnknownCommand(failure)
+                    ? new IOException("not a quorumlog node: it does not know STATUS")
+                    : refusal(failure);
         }
         if (!(reply instanceof Reply.Bulk text)) {
             throw new IOException("not a quorumlog node: its status is no text");
@@ -278,9 +280,13 @@ public final class NodeConnection implements AutoCloseable {
 
     /** A node of an older release does not know AUTH, and serves everybody. */
     private static void checkLogin(Reply reply) throws RefusedException {
-        if (reply instanceof Reply.Failure failure && !failure.text().startsWith("ERR unknown command")) {
+        if (reply instanceof Reply.Failure failure && !isUnknownCommand(failure)) {
             throw refusal(failure);
         }
+    }
+
+    private static boolean isUnknownCommand(Reply.Failure reply) {
+        return reply.text().startsWith("ERR unknown command");
     }
 
     private static RefusedException refusal(Reply.Failure reply) {
