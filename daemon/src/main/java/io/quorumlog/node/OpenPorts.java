@@ -33,6 +33,8 @@ final class OpenPorts {
                     peerPort,
                     clientPort,
                     address);
+        } else if (!bindAddress.isLoopbackAddress()) {
+            warnOfPeerPort(config.tls().peers(), peerPort);
         }
     }
 

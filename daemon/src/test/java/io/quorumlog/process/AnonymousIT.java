@@ -1,9 +1,11 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.session.Users;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,7 +57,30 @@ final class AnonymousIT {
         }
 
         askFromItsOwnMachine("READ 0\n", "*0\r\n");
-        assertFalse(cluster.node(1).output().contains(" WARN "), cluster.node(1)::output);
+        assertEquals(List.of(warningOfPeerPort()), warnings());
+    }
+
+    @Test
+    void nodeWithUsersSaysThatItsPeerPortIsOpen() throws IOException {
+        final String line = "app read " + Users.hash(new byte[] {'x'});
+        cluster.setting("users", Files.writeString(cluster.directory().resolve("users"), line));
+        start();
+
+        assertEquals(List.of(warningOfPeerPort()), warnings());
+    }
+
+    private String warningOfPeerPort() {
+        return "tls-peers=off: whoever reaches port " + cluster.peerPort(1)
+                + " can take a member's place; only tls-peers=only guards it";
+    }
+
+    private List<String> warnings() {
+        return cluster.node(1)
+                .output()
+                .lines()
+                .filter(line -> line.contains(" WARN "))
+                .map(line -> line.replaceFirst(".* WARN ", ""))
+                .toList();
     }
 
     @Test
@@ -66,16 +91,10 @@ final class AnonymousIT {
             assertEquals("PONG", client.call("PING"));
         }
 
-        final List<String> warnings = cluster.node(1)
-                .output()
-                .lines()
-                .filter(line -> line.contains(" WARN "))
-                .map(line -> line.replaceFirst(".* WARN ", ""))
-                .toList();
         assertEquals(
                 List.of("neither users nor tls-ca is set: whoever reaches ports " + cluster.peerPort(1) + " and "
                         + cluster.clientPort(1) + " of 0.0.0.0 can read the log and change it; set one of them, or keep"
                         + " both ports inside a trusted network"),
-                warnings);
+                warnings());
     }
 }
