@@ -58,6 +58,11 @@ final class FirstBytes implements ByteChannel {
         return decided(first.get(2) == 0 ? Language.PLAIN : Language.TLS);
     }
 
+    /** Whether plain bytes are no member's first frame. */
+    boolean isText() {
+        return first.limit() == ENOUGH && first.get(2) != 0;
+    }
+
     /** Whether a frame's length, little-endian, is the beginning of a TLS handshake. */
     static boolean isTls(final int length) {
         return (length & 0xFFFF) == (TLS_HANDSHAKE | TLS_MAJOR_VERSION << 8) && (length >> 16 & 0xFF) != 0;

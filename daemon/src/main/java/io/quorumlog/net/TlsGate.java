@@ -45,17 +45,20 @@ final class TlsGate implements AutoCloseable {
      */
     private static final int BEGUN_PER_ROUND = 8;
 
-    /** Handshakes that are under way at a time; one more ends the oldest. Each takes some 40 KB of the heap. */
+    /** Handshakes that are under way at a time; further ones wait. Each takes some 40 KB of the heap. */
     private static final int MOST_SHAKING = 256;
+
+    /** How long a handshake may keep a place for which another one waits. All places take seconds to compute. */
+    private static final long PLACE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final class Guest {
         private final SocketChannel socket;
         private final PeerConnection dialed;
         private final FirstBytes first;
-        private boolean wantsTls;
         private TlsStream tls;
         private SelectionKey key;
         private long deadlineNs;
+        private long begunNs;
         private boolean hasLeft;
 
         Guest(final SocketChannel socket, final PeerConnection dialed) {
@@ -78,11 +81,13 @@ final class TlsGate implements AutoCloseable {
     /** Guests whose time is limited. All are given the same time, so the first is the first to be late. */
     private final ArrayDeque<Guest> hurried = new ArrayDeque<>();
 
+    /** Accepted guests who speak TLS and wait for a place, the oldest first. */
+    private final ArrayDeque<Guest> queued = new ArrayDeque<>();
+
     /** Accepted guests whose handshake has begun, the oldest first. */
     private final ArrayDeque<Guest> shaking = new ArrayDeque<>();
 
     private List<Passed> leaving = new ArrayList<>();
-    private int begun;
     private volatile int guests;
     private volatile boolean isClosed;
 
@@ -173,10 +178,14 @@ final class TlsGate implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                begun = 0;
-                selector.select(key -> goOn((Guest) key.attachment()), waitMs());
+                if (untilPlaceNs() <= 0) {
+                    selector.selectNow(this::goOn);
+                } else {
+                    selector.select(this::goOn, waitMs());
+                }
                 receive();
                 sendLateAway();
+                beginHandshakes();
                 letPass();
                 guests = selector.keys().size();
             }
@@ -196,7 +205,7 @@ final class TlsGate implements AutoCloseable {
         if (hurried.isEmpty()) {
             return 0; // for ever
         }
-        final long leftNs = hurried.peekFirst().deadlineNs - System.nanoTime();
+        final long leftNs = Math.min(untilPlaceNs(), hurried.peekFirst().deadlineNs - System.nanoTime());
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
     }
 
@@ -230,6 +239,31 @@ final class TlsGate implements AutoCloseable {
         }
     }
 
+    /** Until the next handshake may begin; {@link Long#MAX_VALUE} if none waits. */
+    private long untilPlaceNs() {
+        if (queued.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return shaking.size() < MOST_SHAKING ? 0 : shaking.peekFirst().begunNs + PLACE_NS - System.nanoTime();
+    }
+
+    private void beginHandshakes() {
+        for (int i = 0; i < BEGUN_PER_ROUND && untilPlaceNs() <= 0; i++) {
+            if (shaking.size() == MOST_SHAKING) {
+                sendAway(shaking.peekFirst(), "too many TLS handshakes that do not end");
+            }
+            final Guest guest = queued.pollFirst();
+            guest.begunNs = System.nanoTime();
+            guest.tls = TlsStream.server(guest.first, context, isForMembers);
+            shaking.addLast(guest);
+            goOn(guest);
+        }
+    }
+
+    private void goOn(final SelectionKey key) {
+        goOn((Guest) key.attachment());
+    }
+
     private void goOn(final Guest guest) {
         if (guest.hasLeft) {
             return;
@@ -250,28 +284,18 @@ final class TlsGate implements AutoCloseable {
         if (guest.tls == null && guest.dialed != null) {
             guest.tls = TlsStream.member(guest.socket, context.current());
         } else if (guest.tls == null) {
-            if (!guest.wantsTls) {
-                final FirstBytes.Language language = guest.first.listen();
-                if (language == FirstBytes.Language.UNKNOWN) {
-                    return null;
-                }
-                if (language == FirstBytes.Language.PLAIN) {
-                    return refusesPlain ? refusePlain(guest) : Wire.plain(guest.first);
-                }
-                guest.wantsTls = true;
+            final FirstBytes.Language language = guest.first.listen();
+            if (language == FirstBytes.Language.PLAIN) {
+                return refusesPlain ? refusePlain(guest) : Wire.plain(guest.first);
+            }
+            if (language == FirstBytes.Language.TLS) {
+                guest.key.interestOps(0);
+                queued.addLast(guest);
                 if (!isForMembers) {
                     hurry(guest);
                 }
             }
-            if (begun == BEGUN_PER_ROUND) {
-                return null; // The rest of its first message is still in the socket, so the next round finds it.
-            }
-            begun++;
-            if (shaking.size() == MOST_SHAKING) {
-                sendAway(shaking.peekFirst(), "too many TLS handshakes that do not end");
-            }
-            shaking.addLast(guest);
-            guest.tls = TlsStream.server(guest.first, context, isForMembers);
+            return null;
         }
         final int awaited = guest.tls.handshake();
         if (awaited == 0) {
@@ -282,7 +306,8 @@ final class TlsGate implements AutoCloseable {
     }
 
     private Wire refusePlain(final Guest guest) throws IOException {
-        if (!isForMembers) {
+        // A member would take the text for a frame, and report that instead of the connection's end.
+        if (!isForMembers || guest.first.isText()) {
             // With bytes unread, closing the socket would take the answer away from the client.
             final ByteBuffer unread = ByteBuffer.allocate(NetLimits.SHARED_INPUT_BYTES);
             guest.socket.read(unread);
@@ -313,7 +338,7 @@ final class TlsGate implements AutoCloseable {
     private void leave(final Guest guest, final Wire wire, final String address, final String failure) {
         guest.hasLeft = true;
         hurried.remove(guest);
-        shaking.remove(guest);
+        (guest.tls == null ? queued : shaking).remove(guest);
         guest.key.cancel();
         leaving.add(new Passed(guest.socket, guest.dialed, wire, address, failure));
     }
@@ -323,7 +348,7 @@ final class TlsGate implements AutoCloseable {
             final List<Passed> ready = leaving;
             leaving = new ArrayList<>();
             // Only this takes the sockets out of the selector, so that closing them frees their descriptors.
-            selector.selectNow(key -> goOn((Guest) key.attachment()));
+            selector.selectNow(this::goOn);
             passed.addAll(ready);
             wakeLoop.run();
         }
