@@ -6,14 +6,14 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections on one port, a limited number per turn, and hands them on. It pauses for a moment while no
- * descriptors are left; otherwise the selector would report the waiting connections in every turn. They stay in the
+ * Accepts connections on one port, a limited number per turn, and hands them on. It pauses for a moment while there
+ * is no room for more; otherwise the selector would report the waiting connections in every turn. They stay in the
  * kernel's queue.
  */
 final class Acceptor implements Ready {
@@ -22,7 +22,7 @@ final class Acceptor implements Ready {
     private final String purpose;
     private final ServerSocketChannel server;
     private final Consumer<SocketChannel> accepted;
-    private final BooleanSupplier hasRoom;
+    private final Supplier<String> lack;
     private final int acceptsPerTurn;
     private final SelectionKey key;
     private final LogThrottle throttle = new LogThrottle(1, TimeUnit.MINUTES.toNanos(1));
@@ -32,7 +32,7 @@ final class Acceptor implements Ready {
     /**
      * @param purpose "client" or "peer", for the log
      * @param acceptsPerTurn the limit, so that a flood of connections does not hold up those that are there
-     * @param hasRoom whether there is a descriptor for one more
+     * @param lack says what is lacking for one more connection; null if nothing is
      */
     Acceptor(
             final String purpose,
@@ -40,13 +40,13 @@ final class Acceptor implements Ready {
             final Selector selector,
             final Consumer<SocketChannel> accepted,
             final int acceptsPerTurn,
-            final BooleanSupplier hasRoom)
+            final Supplier<String> lack)
             throws IOException {
         this.purpose = purpose;
         this.server = server;
         this.accepted = accepted;
         this.acceptsPerTurn = acceptsPerTurn;
-        this.hasRoom = hasRoom;
+        this.lack = lack;
         this.key = server.register(selector, SelectionKey.OP_ACCEPT, this);
     }
 
@@ -56,8 +56,9 @@ final class Acceptor implements Ready {
             return;
         }
         for (int i = 0; i < acceptsPerTurn; i++) {
-            if (!hasRoom.getAsBoolean()) {
-                pause(nowNs, "no descriptors left but those reserved for members and files");
+            final String lacking = lack.get();
+            if (lacking != null) {
+                pause(nowNs, lacking);
                 return;
             }
             final SocketChannel channel;

@@ -57,6 +57,8 @@ final class ClientConnection extends Connection implements ReplyOutput {
 
     private long lingerDeadlineNs;
 
+    final ClientHeap.Share heapShare;
+
     /** Index among all connections; changed by {@link ClientConnections} only. */
     int slot;
     /** Whether this waits to be read; changed by {@link ClientConnections} only. */
@@ -71,6 +73,7 @@ final class ClientConnection extends Connection implements ReplyOutput {
                         clients.outputs(), NetLimits.FIRST_OUTPUT_CHUNK_BYTES, NetLimits.LARGEST_OUTPUT_CHUNK_BYTES),
                 writes);
         this.clients = clients;
+        this.heapShare = clients.heap().open(wire.isEncrypted());
         this.lastMovedNs = clients.nowNs();
     }
 
@@ -374,6 +377,11 @@ final class ClientConnection extends Connection implements ReplyOutput {
         return memoryNeeded;
     }
 
+    /** When bytes last came, or left while more were waiting. */
+    long lastMovedNs() {
+        return lastMovedNs;
+    }
+
     boolean holdsFrom(final BufferPool pool) {
         return held != null && heldFrom == pool;
     }
@@ -450,6 +458,10 @@ final class ClientConnection extends Connection implements ReplyOutput {
             end();
         } else if (mayRead && wire().mayHoldBytes()) {
             clients.addReady(this);
+        }
+        if (wire().isEncrypted() && isOpen()) {
+            clients.heap().count(heapShare, wire().bufferBytes(), session.isStranger());
+            clients.relieveHeap();
         }
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Every connection reads into one common buffer. Only bytes that it can't use yet are kept, in a buffer of its own,
  * so that an idle connection holds none. Kept input and queued replies have bounds over all connections. Near a bound
  * each connection gets less, down to a minimum with which it is still served as fast as it reads and sends. A client
- * that does its part is never closed because of the memory that others hold.
+ * that does its part is never closed because of the memory that others hold, except by {@link ClientHeap}.
  */
 final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
@@ -33,6 +33,7 @@ final class ClientConnections {
     private final BufferPool smallInputs;
     private final BufferPool largeInputs;
     private final BufferPool outputs;
+    private final ClientHeap heap = new ClientHeap(Runtime.getRuntime().maxMemory());
     private final VanishedClients vanished;
     private final NanoClock clock;
     private final Chunk sharedInput = new Chunk(NetLimits.SHARED_INPUT_BYTES);
@@ -320,6 +321,25 @@ final class ClientConnections {
         }
     }
 
+    /** Closes connections until their records of TLS fit into the heap. The one that has stood still longest goes first. */
+    void relieveHeap() {
+        while (heap.isOverfull()) {
+            ClientConnection stillest = null;
+            for (int i = 0; i < count; i++) {
+                if (heap.mayGo(all[i].heapShare)
+                        && (stillest == null || all[i].lastMovedNs() - stillest.lastMovedNs() < 0)) {
+                    stillest = all[i];
+                }
+            }
+            logForeign(stillest, "too many TLS connections are stuck or not logged in; a larger -Xmx holds more");
+            stillest.close();
+        }
+    }
+
+    ClientHeap heap() {
+        return heap;
+    }
+
     /** Whether a connection may take a large buffer now. A connection that has waited and was woken comes first. */
     boolean mayTakeLarge(final int bytes, final boolean hasWaited) {
         return (hasWaited || waitingForLarge.isEmpty()) && largeInputs.hasRoomFor(bytes);
@@ -424,6 +444,7 @@ final class ClientConnections {
     }
 
     void onClosed(final ClientConnection connection) {
+        heap.close(connection.heapShare);
         final ClientConnection last = all[--count];
         all[count] = null;
         if (last != connection) {

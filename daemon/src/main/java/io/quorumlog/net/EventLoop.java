@@ -100,14 +100,23 @@ public final class EventLoop implements AutoCloseable {
         this.clientGate =
                 settings.tls().clients() == TlsUse.OFF ? null : TlsGate.forClients(settings.tls(), this::wakeUp);
         this.peerAcceptor =
-                new Acceptor("peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> true);
+                new Acceptor("peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> null);
         this.clientAcceptor = new Acceptor(
                 "client",
                 ports.clients(),
                 selector,
                 clientGate == null ? clients::onAccepted : clientGate::accepted,
                 NetLimits.ACCEPTS_PER_TURN,
-                () -> clientConnections() < descriptors.clients());
+                () -> lackForClient(descriptors));
+    }
+
+    private String lackForClient(final NetDescriptors descriptors) {
+        if (clientConnections() >= descriptors.clients()) {
+            return "no descriptors left but those reserved for members and files";
+        }
+        final ClientHeap heap = clients.heap();
+        final boolean hasRoom = clientGate == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientGate.guests());
+        return hasRoom ? null : "the heap holds no more connections; a larger -Xmx does";
     }
 
     private static Thread helperThread(final Runnable work) {

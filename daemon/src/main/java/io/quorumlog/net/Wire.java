@@ -73,6 +73,11 @@ final class Wire {
         return tls != null && tls.hasUnwritten();
     }
 
+    /** Bytes of the heap in which records of TLS wait. */
+    int bufferBytes() {
+        return tls == null ? 0 : tls.bufferBytes();
+    }
+
     /** Tells the other end that nothing more will come. */
     void shutdownOutput() throws IOException {
         if (tls != null) {

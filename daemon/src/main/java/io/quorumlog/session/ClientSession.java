@@ -341,6 +341,11 @@ public final class ClientSession {
         }
     }
 
+    /** Whether the client may do nothing but log in. */
+    public boolean isStranger() {
+        return login.rank() == Rank.NONE;
+    }
+
     /** Whether it was a line of HTTP that finished the session. */
     public boolean isHttp() {
         return http;

@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -31,7 +32,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,7 +62,8 @@ final class TlsIT {
     private static final List<String> REDIS_CLI = List.of("redis-cli");
     private static final int CROWD = 200;
     private static final int TIMES = 3;
-    private static final int STALLED = 3_000;
+    private static final int STALLED = 500;
+    private static final int STUCK = 1_000;
 
     /** The tests themselves come by plain TCP, as somebody who may do all. */
     private static final ProcessCluster CLUSTER = new ProcessCluster(3) {
@@ -313,6 +317,28 @@ final class TlsIT {
         awaitLine(3, "Empty client certificate chain"); // in front of which newer Javas name the alert
     }
 
+    @Test
+    void textAtThePeerPortGetsAnError() {
+        try (RespClient client = new RespClient(CLUSTER.peerPort(1))) {
+            assertEquals(new RespClient.Failure("ERR this port speaks TLS only"), client.call("PING"));
+            assertTrue(client.isClosedByPeer());
+        }
+    }
+
+    /** It would be computed on the event loop. */
+    @Test
+    void secondHandshakeOnAConnectionIsRefused() throws IOException {
+        try (SSLSocket socket = (SSLSocket) socketsAs(user).createSocket("127.0.0.1", CLUSTER.clientPort(leader))) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            assertEquals("+PONG\r\n", answerToPing(socket));
+
+            assertThrows(IOException.class, () -> {
+                socket.startHandshake();
+                answerToPing(socket);
+            });
+        }
+    }
+
     /** Says to a member's peer port what another member would say; what comes back until the end. */
     private static String answerToMember(final SocketFactory sockets, final int id) throws IOException {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Handshake.MAX_LENGTH]);
@@ -381,22 +407,50 @@ final class TlsIT {
                 stalled.add(socket);
                 socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1}); // the beginning of a record
             }
-            untilTrue(
-                    "most to be closed",
-                    () -> Integer.parseInt(CLUSTER.status(leader).get("client_connections")) < STALLED / 10);
+            assertEquals("+PONG\r\n", answerToPing(socketsAs(user)));
+            final int left = clientConnections();
+            assertTrue(left < 300, left + " connections");
+        } finally {
+            CloseHelper.closeAll(stalled);
+        }
+    }
+
+    @Order(Integer.MAX_VALUE)
+    @Test
+    void strangersWhoStopWithinARecordDoNotFillTheHeap() throws IOException {
+        final SSLSocketFactory strangers = socketsAs(null);
+        final List<Socket> stuck = new ArrayList<>();
+        try (Socket known = socketsAs(user).createSocket("127.0.0.1", CLUSTER.clientPort(leader))) {
+            assertEquals("+PONG\r\n", answerToPing(known));
+            for (int i = 0; i < STUCK; i++) {
+                final Socket socket = new Socket("127.0.0.1", CLUSTER.clientPort(leader));
+                stuck.add(socket);
+                socket.setTcpNoDelay(true);
+                assertEquals(
+                        "-NOAUTH", answerToPing(strangers.createSocket(socket, "127.0.0.1", socket.getPort(), false)));
+                socket.getOutputStream().write(new byte[] {0x17, 3, 3, 0x40, 0, 1}); // the beginning of a record
+            }
+            untilTrue("the oldest to be closed", () -> clientConnections() < STUCK * 4 / 5);
+            assertEquals("+PONG\r\n", answerToPing(known));
             assertEquals("+PONG\r\n", answerToPing(socketsAs(user)));
         } finally {
-            for (final Socket socket : stalled) {
-                socket.close();
-            }
+            CloseHelper.closeAll(stuck);
         }
+    }
+
+    private int clientConnections() {
+        return (int) CLUSTER.figure(leader, "client_connections");
     }
 
     private String answerToPing(final SocketFactory sockets) throws IOException {
         try (Socket socket = sockets.createSocket("127.0.0.1", CLUSTER.clientPort(leader))) {
-            socket.setSoTimeout((int) ProcessCluster.PATIENCE.toMillis());
-            socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(7), StandardCharsets.US_ASCII);
+            return answerToPing(socket);
         }
+    }
+
+    private static String answerToPing(final Socket socket) throws IOException {
+        socket.setSoTimeout((int) ProcessCluster.PATIENCE.toMillis());
+        socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
+        return new String(socket.getInputStream().readNBytes(7), StandardCharsets.US_ASCII);
     }
 }
