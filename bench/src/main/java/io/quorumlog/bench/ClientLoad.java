@@ -12,14 +12,20 @@ import java.util.List;
 record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
     static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
     static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, nobody reads", 1, 0, 0);
-    static final List<ClientLoad> ALL = List.of(
-            ONE,
-            new ClientLoad("50", "50 clients, one append each", 50, 50, 0),
-            new ClientLoad("1000", "1,000 clients, one append each", 1000, 1000, 0),
-            UNREAD,
-            new ClientLoad("tails-50", "1 client at 2,000/s, 50 tails", 1, 0, 50),
-            new ClientLoad("tails-200", "1 client at 2,000/s, 200 tails", 1, 0, 200),
-            new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0));
+
+    /**
+     * The rows of a group share their rounds, because their figures are divided by each other. Many clients come first:
+     * under them the JVMs compile in seconds what takes minutes under one.
+     */
+    static final List<List<ClientLoad>> GROUPS = List.of(
+            List.of(new ClientLoad("1000", "1,000 clients, one append each", 1000, 1000, 0)),
+            List.of(new ClientLoad("50", "50 clients, one append each", 50, 50, 0)),
+            List.of(ONE),
+            List.of(
+                    UNREAD,
+                    new ClientLoad("tails-50", "1 client at 2,000/s, 50 tails", 1, 0, 50),
+                    new ClientLoad("tails-200", "1 client at 2,000/s, 200 tails", 1, 0, 200)),
+            List.of(new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0)));
 
     private static final int RATE = 2000;
     private static final int WARM_UP_SHARE = 4;

@@ -32,7 +32,8 @@ final class ClientsMain implements Callable<Integer> {
     private static final String DISK = "bare fdatasync";
     private static final String REDIS = "redis-server";
     private static final List<String> ROWS = Stream.concat(
-                    ClientLoad.ALL.stream().map(ClientLoad::name), Stream.of(RestingClients.NAME))
+                    ClientLoad.GROUPS.stream().flatMap(List::stream).map(ClientLoad::name),
+                    Stream.of(RestingClients.NAME))
             .toList();
 
     @Option(
@@ -121,14 +122,11 @@ final class ClientsMain implements Callable<Integer> {
     }
 
     private void measureAll() throws IOException, InterruptedException {
-        Map<String, Series> unread = Map.of();
-        for (final ClientLoad load : ClientLoad.ALL) {
-            if (isWanted(load.name())) {
-                System.out.println(load.title());
-                final Map<String, Series> results = measure(load);
-                print(load, results, load.tails() > 0 ? unread : Map.of());
-                unread = load == ClientLoad.UNREAD ? results : unread;
-            }
+        for (final List<ClientLoad> group : ClientLoad.GROUPS) {
+            final Map<ClientLoad, Map<String, Series>> results =
+                    measure(group.stream().filter(load -> isWanted(load.name())).toList());
+            final Map<String, Series> unread = results.getOrDefault(ClientLoad.UNREAD, Map.of());
+            results.forEach((load, row) -> print(load, row, load.tails() > 0 ? unread : Map.of()));
         }
         if (isWanted(RestingClients.NAME)) {
             System.out.println(RestingClients.TITLE);
@@ -146,28 +144,36 @@ final class ClientsMain implements Callable<Integer> {
         return (long) (seconds * TimeUnit.SECONDS.toNanos(1));
     }
 
-    private Map<String, Series> measure(final ClientLoad load) throws IOException {
-        final Map<String, Series> results = new LinkedHashMap<>();
-        for (final Contender contender : contenders) {
-            load.run(contender.prepare(), rounds * turnNs() / 2); // for the JVMs to compile
-            results.put(contender.name(), new Series());
+    private Map<ClientLoad, Map<String, Series>> measure(final List<ClientLoad> loads) throws IOException {
+        final Map<ClientLoad, Map<String, Series>> results = new LinkedHashMap<>();
+        for (final ClientLoad load : loads) {
+            results.put(load, new LinkedHashMap<>());
+            for (final Contender contender : contenders) {
+                load.run(contender.prepare(), rounds * turnNs() / 2); // for the JVMs to compile
+            }
         }
         final List<Contender> order = new ArrayList<>(contenders);
         for (int round = 0; round < rounds; round++) {
             for (final Contender contender : order) {
-                results.get(contender.name()).add(load.run(contender.prepare(), turnNs()));
+                for (final ClientLoad load : loads) {
+                    add(results.get(load), contender.name(), load.run(contender.prepare(), turnNs()));
+                }
             }
-            if (load == ClientLoad.ONE) {
-                results.computeIfAbsent(DISK, name -> new Series())
-                        .add(BareFlush.run(Contender.PAYLOAD_BYTES, turnNs()));
+            if (loads.contains(ClientLoad.ONE)) {
+                add(results.get(ClientLoad.ONE), DISK, BareFlush.run(Contender.PAYLOAD_BYTES, turnNs()));
             }
             Collections.reverse(order);
         }
         return results;
     }
 
+    private static void add(final Map<String, Series> row, final String name, final LoadResult result) {
+        row.computeIfAbsent(name, unknown -> new Series()).add(result);
+    }
+
     private static void print(
             final ClientLoad load, final Map<String, Series> results, final Map<String, Series> unread) {
+        System.out.println(load.title());
         final Series own = results.get(OWN);
         results.forEach((name, series) -> {
             final StringBuilder line = new StringBuilder(series.text());

@@ -177,7 +177,7 @@ final class BenchIT {
 
         assertEquals(0, outcome.status, outcome.output);
         assertTrue(
-                outcome.output.matches("(?s).*bare fdatasync .* by this: rate \\d.*50 clients.* without tails: \\d.*"),
+                outcome.output.matches("(?s).*50 clients.*bare fdatasync .* by this: rate \\d.* without tails: \\d.*"),
                 outcome.output);
         assertEquals(List.of(), left(), outcome.output);
     }
