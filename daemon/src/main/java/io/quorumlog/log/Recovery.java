@@ -187,7 +187,11 @@ public final class Recovery {
             final Recovery late =
                     new Recovery(files, kept, identity, observer, filesRead, false, begin.isAnew(), isCut);
             try {
-                return late.run();
+                final RecoveredLog recovered = late.run();
+                // An empty file behind a gap does not say that the files before the gap were to go.
+                if (!recovered.isEmpty()) {
+                    return recovered;
+                }
             } catch (final DamagedLogException e) {
                 if (begin.isAnew() || late.isBeginTrimmed(e.position())) {
                     throw e;

@@ -244,6 +244,18 @@ final class TrimmedLogTest {
         assertThrows(DamagedLogException.class, fixture::recover);
     }
 
+    @Test
+    void missingFileBeforeAnEmptyOneIsDamageAndNoNewLog() {
+        found(fixture);
+        fillTo(fixture, 4);
+        fixture.settle();
+        fixture.stream.roll();
+        fixture.stream.deleteFile(4);
+
+        final DamagedLogException damage = assertThrows(DamagedLogException.class, fixture::recover);
+        assertTrue(damage.getMessage().contains("a file is missing between"), damage.getMessage());
+    }
+
     /** A record as a leader sends it: what its first file says of the log before it. */
     private static LogRecord begin(final LogFixture of) {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1_000]);
