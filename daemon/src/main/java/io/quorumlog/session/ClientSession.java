@@ -90,6 +90,7 @@ public final class ClientSession {
 
     private long waitUntilNs = Long.MAX_VALUE; // TRANSFER, LEADERLESS
 
+    boolean isInSweep; // owned by TailSweep
     int waitingSlot = Sessions.NOT_WAITING; // owned by Sessions
 
     ClientSession(
@@ -230,6 +231,9 @@ public final class ClientSession {
      */
     void onNodeProgress() {
         goOn();
+        if (isReady()) {
+            output.onSessionReady();
+        }
     }
 
     private void goOn() {
@@ -335,10 +339,7 @@ public final class ClientSession {
         }
         reading.onEndOfInput();
         events.onEndOfInput();
-        goOn();
-        if (isReady()) {
-            output.onSessionReady();
-        }
+        onNodeProgress();
     }
 
     /** Whether the client may do nothing but log in. */
@@ -392,6 +393,11 @@ public final class ClientSession {
     /** Index of the next entry that the client was promised; {@link Long#MAX_VALUE} if there is none. */
     long indexBeingWritten() {
         return mode == Mode.READING ? reading.indexBeingWritten() : Long.MAX_VALUE;
+    }
+
+    /** Whether it follows the log's end, and something has been committed behind what it has got. */
+    boolean hasNewEntries() {
+        return mode == Mode.READING && reading.hasNewEntries();
     }
 
     ReplyOutput output() {

@@ -56,6 +56,12 @@ final class Reading {
         return state == State.TAIL;
     }
 
+    /** Whether it has waited for a commit, and that has come. */
+    boolean hasNewEntries() {
+        return (state == State.BLOCKED || state == State.TAIL && !awaitsRoom)
+                && reader.nextIndex() <= log.commitIndex();
+    }
+
     /** Whether a reply is written in part. */
     boolean isWithinReply() {
         return state == State.REPLY || reader.isWithinEntry();

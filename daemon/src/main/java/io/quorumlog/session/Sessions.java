@@ -19,6 +19,7 @@ public final class Sessions {
     private final LostTerms lostTerms = new LostTerms();
     private final Traffic traffic = new Traffic();
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
+    private final TailSweep tails = new TailSweep();
     private final LogRecord view = new LogRecord();
     private final ReadOptions readOptions = new ReadOptions();
 
@@ -81,7 +82,12 @@ public final class Sessions {
      * or a deadline has passed, the waiting sessions answer and go on. Costs next to nothing otherwise.
      */
     public void onProgress() {
-        final boolean due = isTextAwaited || log.nowNs() >= deadlineNs();
+        visitWaiting();
+        tails.onTurn(log.nowNs());
+    }
+
+    private void visitWaiting() {
+        final boolean due = isTextAwaited || log.nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
         final boolean haveMembersChanged = subscribers.haveMembersChanged();
         if (!hasChanged() && !haveMembersChanged && !due) {
             return;
@@ -95,9 +101,10 @@ public final class Sessions {
                 continue; // a connection that was ready has closed others
             }
             final ClientSession session = waiting[i];
-            session.onNodeProgress();
-            if (session.isReady()) {
-                session.output().onSessionReady();
+            if (session.hasNewEntries()) {
+                tails.add(session);
+            } else {
+                session.onNodeProgress();
             }
         }
         if (haveMembersChanged) {
@@ -129,7 +136,7 @@ public final class Sessions {
 
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
-        return Math.min(deadlineNs, libraries.deadlineNs());
+        return Math.min(Math.min(deadlineNs, libraries.deadlineNs()), tails.deadlineNs());
     }
 
     /** Sessions that are open. */

@@ -31,16 +31,16 @@ class SessionsTest {
         for (int i = 0; i < 100; i++) {
             clients.add(new FakeClient(sessions).line("READ 1 BLOCK 0", "READ " + (1 + i % 2) + " BLOCK 0"));
         }
-        // The first to be visited is the last one: then fewer are left than had been counted.
+        // The first to be visited is the last one: the others wait in the sweep when they are closed.
         clients.get(99).output.whenReady = () -> {
             clients.get(50).session.close();
             clients.get(10).session.close();
             clients.get(99).session.close();
         };
         log.entry(1, "a").commit(1);
-        sessions.onProgress();
+        turnsUntilNothingIsDue();
         log.entry(1, "b").commit(2);
-        sessions.onProgress();
+        turnsUntilNothingIsDue();
 
         assertEquals(97, sessions.openCount());
         for (int i = 0; i < 100; i++) {
@@ -49,6 +49,75 @@ class SessionsTest {
                 final String second = i % 2 == 0 ? first : "*1\r\n" + FakeClient.entry(2, 1, "b");
                 assertEquals(first + second, clients.get(i).replies(), "client " + i);
             }
+        }
+    }
+
+    @Test
+    void sessionsWhoseTimeIsUpAreAllAnsweredAndSomeCloseMeanwhile() {
+        final List<FakeClient> clients = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            clients.add(new FakeClient(sessions).line("READ 1 BLOCK 5", "READ 1 BLOCK 0"));
+        }
+        // The first to be visited is the last one: then fewer are left than had been counted.
+        clients.get(9).output.whenReady = () -> clients.subList(7, 10).forEach(client -> client.session.close());
+
+        log.afterMs(5);
+        sessions.onProgress();
+
+        assertEquals(7, sessions.openCount());
+        clients.subList(0, 7).forEach(client -> assertEquals("*0\r\n", client.replies()));
+    }
+
+    private void turnsUntilNothingIsDue() {
+        sessions.onProgress();
+        for (int turn = 0; turn < 100 && sessions.deadlineNs() != Long.MAX_VALUE; turn++) {
+            log.nowNs = sessions.deadlineNs();
+            sessions.onProgress();
+        }
+        assertEquals(Long.MAX_VALUE, sessions.deadlineNs());
+    }
+
+    private List<FakeClient> tails(final int count) {
+        final List<FakeClient> tails = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            tails.add(new FakeClient(sessions).line("TAIL 1"));
+            assertEquals("+OK\r\n", tails.get(i).replies());
+        }
+        return tails;
+    }
+
+    private long servedInATurn(final List<FakeClient> tails) {
+        sessions.onProgress();
+        return tails.stream().filter(tail -> !tail.output.drain().isEmpty()).count();
+    }
+
+    @Test
+    void fewTailsGetEachEntryInTheTurnOfItsCommit() {
+        final List<FakeClient> tails = tails(TailSweep.FEW);
+        for (int index = 1; index <= 3; index++) {
+            log.entry(1, "a").commit(index);
+            assertEquals(tails.size(), servedInATurn(tails));
+        }
+    }
+
+    @Test
+    void manyTailsShareTheTurnsAndGetBundlesAfterAPause() {
+        final List<FakeClient> tails = tails(50);
+        log.entry(1, "a").commit(1);
+        assertEquals(TailSweep.FEW, servedInATurn(tails));
+        assertEquals(log.nowNs, sessions.deadlineNs());
+        assertEquals(TailSweep.FEW, servedInATurn(tails));
+        log.nowNs += 50 * TailSweep.READER_NS;
+        assertEquals(50 - 2 * TailSweep.FEW, servedInATurn(tails), "after a long turn");
+
+        log.entry(1, "b").commit(2);
+        assertEquals(0, servedInATurn(tails));
+        assertEquals(log.nowNs + TailSweep.PAUSE_NS, sessions.deadlineNs());
+        log.entry(1, "c").commit(3);
+        turnsUntilNothingIsDue();
+
+        for (final FakeClient tail : tails) {
+            assertEquals(FakeClient.entry(2, 1, "b") + FakeClient.entry(3, 1, "c"), tail.replies());
         }
     }
 
