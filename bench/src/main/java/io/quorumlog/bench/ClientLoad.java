@@ -13,10 +13,10 @@ record ClientLoad(String name, String title, int writers, int inFlight, int tail
     static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
     static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, nobody reads", 1, 0, 0);
 
-    /**
-     * The rows of a group share their rounds, because their figures are divided by each other. Many clients come first:
-     * under them the JVMs compile in seconds what takes minutes under one.
-     */
+    /** Makes many short turns. The JVM compiles a node's loop only after some ten thousand of them. */
+    static final ClientLoad WARM_UP = new ClientLoad("warm-up", "warm-up", 3, 3, 0);
+
+    /** The rows of a group share their rounds, because their figures are divided by each other. */
     static final List<List<ClientLoad>> GROUPS = List.of(
             List.of(new ClientLoad("1000", "1,000 clients, one append each", 1000, 1000, 0)),
             List.of(new ClientLoad("50", "50 clients, one append each", 50, 50, 0)),

@@ -122,6 +122,9 @@ final class ClientsMain implements Callable<Integer> {
     }
 
     private void measureAll() throws IOException, InterruptedException {
+        for (final Contender contender : contenders) {
+            ClientLoad.WARM_UP.run(contender.prepare(), 2 * rounds * turnNs());
+        }
         for (final List<ClientLoad> group : ClientLoad.GROUPS) {
             final Map<ClientLoad, Map<String, Series>> results =
                     measure(group.stream().filter(load -> isWanted(load.name())).toList());
