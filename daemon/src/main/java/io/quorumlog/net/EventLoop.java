@@ -160,7 +160,7 @@ public final class EventLoop implements AutoCloseable {
      * One turn. It waits for a socket, for the next deadline, or for {@link #wakeUp}. Each connection is read within a
      * budget, so that none starves the rest. Timers fire <em>after</em> reading: a node that was paused must see the
      * heartbeat in its buffer before it calls the leader dead. What has come in together goes out together at the end
-     * of the turn, and no timer waits for a batch to fill.
+     * of the turn, unless a busy leader gathers more.
      *
      * @return how much there was to do; 0 for an idle turn
      * @throws IOException if the selector failed
@@ -175,7 +175,9 @@ public final class EventLoop implements AutoCloseable {
         final int served = clients.serve();
         fireTimers(nowNs);
         replica.sendPending();
-        flusher.request(replica.lastRecordSeq(), replica.hasUnflushedHardState());
+        if (!replica.isGathering()) {
+            flusher.request(replica.lastRecordSeq(), replica.hasUnflushedHardState());
+        }
         replica.answerClients();
         work += writes.writeAll();
         // A loop that spins or serves readers is awake in any case, and at rest it would try to read each member in

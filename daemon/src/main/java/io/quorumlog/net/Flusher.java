@@ -12,8 +12,8 @@ public interface Flusher {
     long flushedSeq();
 
     /**
-     * Asks for a flush of all records up to {@code recordSeq}, which have been appended. Called once a turn; returns at
-     * once, and is cheap if there is nothing new.
+     * Asks for a flush of all records up to {@code recordSeq}, which have been appended. Called once a turn at most;
+     * returns at once, and is cheap if there is nothing new.
      *
      * @param hardState whether a hard state is among the records that are not yet durable
      */

@@ -17,6 +17,7 @@ final class Leader extends Role {
     private final Members members;
     private final Progress[] followers;
     private final BlankFollower[] blankness;
+    private final Gathering gathering;
     private final Quorum quorum;
     private final long[] perMember;
     /**
@@ -72,6 +73,7 @@ final class Leader extends Role {
             followers[slot] = new Progress(log.lastIndex() + 1, connected, raft.isBlank(slot), raft.nowNs());
             blankness[slot] = new BlankFollower(raft.nowNs());
         }
+        gathering = new Gathering(log.lastIndex());
         quorum = new Quorum(members.count());
         perMember = new long[members.count()];
         firstIndexOfTerm = log.lastIndex() + 1;
@@ -374,7 +376,7 @@ final class Leader extends Role {
 
     @Override
     long deadlineNs() {
-        final long deadlineNs = Math.min(heartbeatDeadlineNs, commitNoticeDeadlineNs);
+        final long deadlineNs = Math.min(gathering.deadlineNs(), Math.min(heartbeatDeadlineNs, commitNoticeDeadlineNs));
         return transfer == null ? deadlineNs : Math.min(deadlineNs, transfer.deadlineNs());
     }
 
@@ -389,6 +391,7 @@ final class Leader extends Role {
             for (int slot = 0; slot < followers.length; slot++) {
                 if (slot != members.self()
                         && !isLeftToCampaign(slot)
+                        && !isGatheredFor(followers[slot])
                         && followers[slot].commitTold() < raft.commitIndex()) {
                     sendHeartbeat(slot);
                 }
@@ -447,6 +450,8 @@ final class Leader extends Role {
 
     @Override
     void sendPending() {
+        final boolean isUrgent = roundWanted || heartbeatWanted || transfer != null || !raft.isHardStateDurable();
+        gathering.onTurn(raft.nowNs(), log.lastIndex(), raft.commitIndex(), appendedBytes, isUrgent);
         if (!raft.isHardStateDurable()) {
             return; // This member was blank until now. It sends nothing before the end of its blankness is durable.
         }
@@ -469,6 +474,18 @@ final class Leader extends Role {
                 raft.outbox().sendTimeoutNow(members.id(target));
             }
         }
+    }
+
+    /** Whether entries are held back in this turn. */
+    boolean isGathering() {
+        return gathering.isHolding();
+    }
+
+    /** Whether a follower's next entries are held back. One that is behind goes on catching up. */
+    private boolean isGatheredFor(final Progress follower) {
+        return gathering.holds(follower.nextIndex())
+                && follower.isStreaming()
+                && follower.nextIndex() <= log.lastIndex();
     }
 
     /** Sends each follower entries if there are any for it, else a heartbeat. */
@@ -495,7 +512,7 @@ final class Leader extends Role {
         for (int i = 0; i < RaftLimits.MESSAGES_A_TURN; i++) {
             final long first = follower.nextIndex();
             final boolean probing = !follower.isStreaming();
-            if (!follower.maySend() || first > log.lastIndex() && !probing) {
+            if (!follower.maySend() || first > log.lastIndex() && !probing || isGatheredFor(follower)) {
                 return sent;
             }
             if (first <= log.baseIndex()) {

@@ -351,6 +351,11 @@ public final class Raft {
         role.sendPending();
     }
 
+    /** Whether {@link #sendPending()} has held new entries back. Their flush may wait with them. */
+    public boolean isGathering() {
+        return role instanceof Leader leader && leader.isGathering();
+    }
+
     /** When {@link #fireTimers()} must be called at the latest. */
     public long deadlineNs() {
         return role.deadlineNs();

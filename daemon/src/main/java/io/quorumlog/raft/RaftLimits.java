@@ -39,6 +39,15 @@ final class RaftLimits {
     /** Messages with entries to one follower in one turn, so that a catch-up leaves room for the rest of the turn. */
     static final int MESSAGES_A_TURN = 4;
 
+    /** Longest time for which a leader holds an entry back, to send it together with later ones. */
+    static final long GATHER_NS = 1_000_000;
+
+    /** Entries of two batches in a row, from which on the second is gathered. A few clients gain nothing by waiting. */
+    static final int GATHER_FROM_ENTRIES = 8;
+
+    /** A batch of this size leaves at once, so that the members work on several at a time. */
+    static final int GATHER_BYTES = 16 * 1024;
+
     /**
      * Bytes of uncommitted entries above which a leader takes no more. Clients then wait, so that slow followers can't
      * make the uncommitted part of the log grow without bound.

@@ -13,6 +13,7 @@ final class RoleClasses {
         PreCandidate.class,
         Candidate.class,
         Leader.class,
+        Gathering.class,
         Quorum.class,
         Progress.class,
         InflightWindow.class,

@@ -283,6 +283,11 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
+    public boolean isGathering() {
+        return raft.isGathering();
+    }
+
+    @Override
     public boolean isAtRest() {
         return raft.isAtRest();
     }

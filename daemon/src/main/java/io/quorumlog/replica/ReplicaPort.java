@@ -8,7 +8,8 @@ import java.util.function.IntPredicate;
 /**
  * One member without its sockets and its disk, as its driver sees it: an event loop or a simulation. A turn does, in
  * this order: {@link #time}, {@link #onDurable}, messages and clients' bytes, {@link #fireTimers},
- * {@link #sendPending}, a request to flush up to {@link #lastRecordSeq}, {@link #answerClients}.
+ * {@link #sendPending}, a request to flush up to {@link #lastRecordSeq} unless it {@link #isGathering},
+ * {@link #answerClients}.
  *
  * <p>An interface, so that the sockets can be tested alone. One thread.
  */
@@ -56,6 +57,9 @@ public interface ReplicaPort {
 
     /** Sends what the turn's inputs call for. */
     void sendPending();
+
+    /** Whether new entries are held back for a larger batch, so that no flush is asked for in this turn. */
+    boolean isGathering();
 
     /** Answers the clients that can be answered. */
     void answerClients();

@@ -159,6 +159,11 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
+    public boolean isGathering() {
+        return false;
+    }
+
+    @Override
     public boolean isAtRest() {
         return isAtRest;
     }

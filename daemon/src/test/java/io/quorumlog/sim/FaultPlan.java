@@ -55,6 +55,8 @@ final class FaultPlan {
     final boolean slowReaders;
     /** All clients but one mostly ask LAST. */
     final boolean readers;
+    /** Now and then so many appends come at once that a leader gathers them. */
+    final boolean crowds;
 
     // The network between members.
     final long leastDelayNs;
@@ -231,6 +233,7 @@ final class FaultPlan {
         retainMs = trims && random.percent(20) ? random.betweenByMagnitude(50, 2_000) : 0;
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
+        crowds = random.percent(15);
     }
 
     /** The longest election timeout that a member may have. */
@@ -246,7 +249,7 @@ final class FaultPlan {
         text.add("electionTimeout=" + electionTimeoutNs / MILLISECOND + "ms");
         text.add("delay=" + leastDelayNs / MICROSECOND + ".." + mostDelayNs / MICROSECOND + "us");
         text.add("flush=" + leastFlushNs / MICROSECOND + ".." + mostFlushNs / MICROSECOND + "us");
-        text.add("clients=" + clients + "x" + pipeline);
+        text.add("clients=" + clients + "x" + pipeline + (crowds ? "+crowds" : ""));
         text.add("payload=" + payloadBytes);
         addIf(text, "pageCache", pageCache ? 1 : 0);
         addIf(text, "reconnects", reconnectMeanNs);

@@ -64,6 +64,8 @@ enum Outcome {
     APPEND_UNCERTAIN,
     /** A connection broke before an append was answered. */
     APPEND_UNANSWERED,
+    /** A leader held entries back for a larger batch. */
+    ENTRIES_GATHERED,
     CONFLICT,
     LAST_CONFIRMED,
     ENTRY_READ,

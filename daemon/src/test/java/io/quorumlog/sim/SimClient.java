@@ -20,6 +20,7 @@ final class SimClient {
     private static final int MOST_KEPT = 60;
 
     private static final int PER_MILLION_RAISES = 3_000;
+    private static final int CROWD = 12;
 
     private final Simulation simulation;
     private final FaultPlan plan;
@@ -180,6 +181,11 @@ final class SimClient {
         }
         if (unanswered.isEmpty()) {
             lastAnswerNs = simulation.queue().nowNs();
+        }
+        if (plan.crowds && unanswered.size() < 2 * CROWD && random.percent(10)) {
+            for (int i = 0; i < CROWD; i++) {
+                send(request(ClientRequest.Kind.APPEND, 0, random.between(0, plan.payloadBytes)));
+            }
         }
         int burst = random.percent(10) ? plan.pipeline : 1;
         while (burst-- > 0 && unanswered.size() < (isReader ? READERS_PIPELINE : plan.pipeline)) {

@@ -37,6 +37,7 @@ final class SimNode implements Surroundings {
 
     private static final long LEAST_TURN_DELAY_NS = 1_000;
     private static final long MOST_TURN_DELAY_NS = 30_000;
+    private static final long LONGEST_GATHERING_NS = 1_000_000;
     private static final int NO_CRASH = -1;
     /** As many as nobody needs to hand over. */
     private static final int TRANSFER_TIMEOUTS = 4;
@@ -83,6 +84,7 @@ final class SimNode implements Surroundings {
     private long turnAtNs = Long.MAX_VALUE;
     private boolean isTransferring;
     private long transferBeganNs;
+    private long gatheringSinceNs = Long.MAX_VALUE;
     private final ArrayDeque<Runnable> peersInbox = new ArrayDeque<>();
     private final ArrayDeque<Runnable> clientsInbox = new ArrayDeque<>();
     private final boolean[] believedConnected;
@@ -612,7 +614,9 @@ final class SimNode implements Surroundings {
             replica.fireTimers();
             clocks.fireTimers();
             replica.sendPending();
-            disk.requestFlush(replica.hasUnflushedHardState());
+            if (!replica.isGathering()) {
+                disk.requestFlush(replica.hasUnflushedHardState());
+            }
             replica.answerClients();
         } catch (final CrashedHere e) {
             observe();
@@ -634,6 +638,7 @@ final class SimNode implements Surroundings {
         watch.onLog(log);
         refuseOldMembers();
         checkThatTransfersEnd();
+        checkThatGatheringEnds();
         if (stopping && replica.isShutdownReady()) {
             crash("stopped");
             return;
@@ -654,6 +659,20 @@ final class SimNode implements Surroundings {
                     "TransfersEnd", "member " + id + " hands over for " + (now - transferBeganNs) / 1_000_000 + " ms");
         }
         isTransferring = replica.isTransferring();
+    }
+
+    /** A leader that holds entries back has a turn due within a millisecond of the first, and holds no vote back. */
+    private void checkThatGatheringEnds() {
+        if (!replica.isGathering()) {
+            gatheringSinceNs = Long.MAX_VALUE;
+            return;
+        }
+        simulation.reached(Outcome.ENTRIES_GATHERED);
+        gatheringSinceNs = Math.min(gatheringSinceNs, clock.nowNs());
+        final long heldNs = Math.max(clock.nowNs(), replica.deadlineNs()) - gatheringSinceNs;
+        if (heldNs > LONGEST_GATHERING_NS || replica.hasUnflushedHardState()) {
+            throw new BrokenInvariant("GatheringEnds", "member " + id + " holds records for " + heldNs + " ns");
+        }
     }
 
     private static void runAll(final ArrayDeque<Runnable> inbox) {

@@ -106,7 +106,7 @@ class SpecificationCatchesDefectsTest {
                 once(
                         Rule.ACKNOWLEDGED_IS_VERIFIED,
                         "acknowledges what another leader sent",
-                        of("Reply", "mmatchIndex", by(1))),
+                        of("Reply", "mmatchIndex", match -> Math.max(match, 1))),
                 once(Rule.COMMIT_NEVER_FALLS, "takes a commit back", of("AdvanceCommitIndex", "commitIndex", by(-9))),
                 always(Rule.COMMIT_BY_MAJORITY, "commits alone", dropped("HandleAppendEntriesResponse", "")),
                 once(

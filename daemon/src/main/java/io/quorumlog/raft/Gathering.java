@@ -1,0 +1,78 @@
+package io.quorumlog.raft;
+
+/**
+ * Decides when a leader's new entries leave as a batch, for the followers and for its own disk.
+ *
+ * <p>A batch costs each member a flush and several wake-ups, however small it is. Many clients with one append each would
+ * make many small ones. So their entries are held while the batch before is uncommitted, and then for as long as each turn
+ * brings more. The turn of the commit counts as one that does, because the clients that it answers are about to append
+ * again.
+ */
+final class Gathering {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** The end of the last batch. */
+    private long releasedIndex;
+
+    private long releasedBytes;
+    private long lastBatchEntries;
+    private long seenLastIndex;
+    private long seenCommitIndex;
+    /** When the entries that are held leave at the latest. */
+    private long untilNs = NEVER;
+
+    private long deadlineNs = NEVER;
+
+    Gathering(final long lastIndex) {
+        releasedIndex = lastIndex;
+    }
+
+    /**
+     * To be called once a turn, before anything is sent.
+     *
+     * @param appendedBytes of all entries that this leader has appended
+     * @param isUrgent whether something else must leave now
+     */
+    void onTurn(
+            final long nowNs,
+            final long lastIndex,
+            final long commitIndex,
+            final long appendedBytes,
+            final boolean isUrgent) {
+        final boolean hasMoved = lastIndex != seenLastIndex || commitIndex != seenCommitIndex;
+        seenLastIndex = lastIndex;
+        seenCommitIndex = commitIndex;
+        final long entries = lastIndex - releasedIndex;
+        if (entries == 0) {
+            return;
+        }
+        untilNs = Math.min(untilNs, nowNs + RaftLimits.GATHER_NS);
+        final boolean isWorthIt = lastBatchEntries + entries >= RaftLimits.GATHER_FROM_ENTRIES
+                && appendedBytes - releasedBytes < RaftLimits.GATHER_BYTES;
+        final boolean isBatchUnderWay = commitIndex < releasedIndex;
+        if (isWorthIt && !isUrgent && nowNs < untilNs && (isBatchUnderWay || hasMoved)) {
+            deadlineNs = isBatchUnderWay ? untilNs : nowNs;
+            return;
+        }
+        releasedIndex = lastIndex;
+        releasedBytes = appendedBytes;
+        lastBatchEntries = entries;
+        untilNs = NEVER;
+        deadlineNs = NEVER;
+    }
+
+    /** Whether any entry is held. */
+    boolean isHolding() {
+        return untilNs != NEVER;
+    }
+
+    /** Whether the entry of this index is held. */
+    boolean holds(final long index) {
+        return isHolding() && index > releasedIndex;
+    }
+
+    /** When the next turn is due at the latest. */
+    long deadlineNs() {
+        return deadlineNs;
+    }
+}
