@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Crc32c;
+import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.StoredFiles;
@@ -56,13 +58,25 @@ final class BitRot {
         }
     }
 
-    /** Somebody deletes one of the files, but not the newest; no process runs. */
+    /**
+     * Somebody deletes one of the files, but not the newest; no process runs. A file that has begun stays: without any, the
+     * member would count as wiped, which is another fault.
+     */
     void loseFile(final MemoryRecordStream stream) {
         final int[] files = stream.fileNumbers();
-        if (!damaged && files.length > 1) {
+        if (!damaged && (files.length > 2 || files.length == 2 && hasBegun(stream, files[1]))) {
             damaged = true;
             file = files[random.below(files.length - 1)];
             restoration = stream.deleteFile(file);
+        }
+    }
+
+    private static boolean hasBegun(final MemoryRecordStream stream, final int file) {
+        try (StoredFiles.Scan scan = stream.storedFiles().scan(file)) {
+            return scan.next() == StoredFiles.Found.RECORD
+                    && new LogRecord()
+                            .wrap(scan.record(), 0, scan.record().capacity())
+                            .isIntact(new Crc32c());
         }
     }
 
