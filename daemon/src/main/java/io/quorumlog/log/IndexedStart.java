@@ -74,7 +74,9 @@ final class IndexedStart {
         copyHeader(file);
         if (fileHeader.format() > Level.FIRST) {
             copyHeader(file + 1);
-            return fileHeader.prevStateOffset() > 0;
+            // A crash may keep the next file's header, and tear off the state that it names.
+            final int offset = fileHeader.prevStateOffset();
+            return offset > 0 && RecordStream.position(numbers[file], offset) < replay.flushedBefore();
         }
         final long commitIndex = fileHeader.commitIndex();
         for (int before = file - 1; before >= 0; before--) {

@@ -256,6 +256,29 @@ final class TrimmedLogTest {
         assertTrue(damage.getMessage().contains("a file is missing between"), damage.getMessage());
     }
 
+    @Test
+    void trimIsKnownThoughTheStateThatALaterHeaderNamesIsTornOff() {
+        found(fixture);
+        fillTo(fixture, 2);
+        trim(fixture, 5);
+        fillTo(fixture, 4);
+        while (fixture.stream.currentFile() < 5) {
+            fixture.append("not committed before the next file begins");
+        }
+        fixture.flush();
+        final long lost = fixture.stream.lastSeq() + 1;
+        log().onCommit(log().lastIndex());
+        while (fixture.stream.currentFile() < 6) {
+            fixture.append("not flushed");
+        }
+        fixture.stream.crash((seq, length) -> seq == lost ? 0 : length);
+
+        fixture.start(2);
+
+        assertEquals(5, log().firstIndex());
+        assertTrue(fixture.report.unread() > 0, "the start is still a short one");
+    }
+
     /** A record as a leader sends it: what its first file says of the log before it. */
     private static LogRecord begin(final LogFixture of) {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1_000]);
