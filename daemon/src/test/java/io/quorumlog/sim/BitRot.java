@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.StoredFiles;
+import java.util.Arrays;
 
 /**
  * Flips bits of one member's disk, one at a time: of records of which the log itself shows that they had been flushed. Of
@@ -43,6 +44,9 @@ final class BitRot {
             return; // What it tells of is deleted.
         }
         file = stream.firstFile() + random.below(lastFile - stream.firstFile() + 1);
+        if (Arrays.binarySearch(stream.fileNumbers(), file) < 0) {
+            return; // A crash has left a gap among the files that were being deleted.
+        }
         final int end = file < lastFile ? stream.usedBytes(file) : (int) evidence.flushedBefore();
         bit = random.below(Math.max(8 * end, 1));
         try (StoredFiles.Scan scan = stream.storedFiles().scan(file)) {
