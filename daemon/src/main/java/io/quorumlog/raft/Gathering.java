@@ -4,9 +4,8 @@ package io.quorumlog.raft;
  * Decides when a leader's new entries leave as a batch, for the followers and for its own disk.
  *
  * <p>A batch costs each member a flush and several wake-ups, however small it is. Many clients with one append each would
- * make many small ones. So their entries are held while the batch before is uncommitted, and then for as long as each turn
- * brings more. The turn of the commit counts as one that does, because the clients that it answers are about to append
- * again.
+ * make many small ones. So their entries are held while the batch before is uncommitted. The clients that its commit
+ * answers are about to append again. Entries are held for these, too, but only for as long as each turn brings more.
  */
 final class Gathering {
     private static final long NEVER = Long.MAX_VALUE;
@@ -18,6 +17,8 @@ final class Gathering {
     private long lastBatchEntries;
     private long seenLastIndex;
     private long seenCommitIndex;
+    /** The log's end once each client that the last commit answered has appended again. */
+    private long expectedIndex;
     /** When the entries that are held leave at the latest. */
     private long untilNs = NEVER;
 
@@ -40,6 +41,9 @@ final class Gathering {
             final long appendedBytes,
             final boolean isUrgent) {
         final boolean hasMoved = lastIndex != seenLastIndex || commitIndex != seenCommitIndex;
+        if (commitIndex != seenCommitIndex) {
+            expectedIndex = lastIndex + Math.min(commitIndex - seenCommitIndex, lastBatchEntries);
+        }
         seenLastIndex = lastIndex;
         seenCommitIndex = commitIndex;
         final long entries = lastIndex - releasedIndex;
@@ -50,7 +54,7 @@ final class Gathering {
         final boolean isWorthIt = lastBatchEntries + entries >= RaftLimits.GATHER_FROM_ENTRIES
                 && appendedBytes - releasedBytes < RaftLimits.GATHER_BYTES;
         final boolean isBatchUnderWay = commitIndex < releasedIndex;
-        if (isWorthIt && !isUrgent && nowNs < untilNs && (isBatchUnderWay || hasMoved)) {
+        if (isWorthIt && !isUrgent && nowNs < untilNs && (isBatchUnderWay || hasMoved && lastIndex < expectedIndex)) {
             deadlineNs = isBatchUnderWay ? untilNs : nowNs;
             return;
         }

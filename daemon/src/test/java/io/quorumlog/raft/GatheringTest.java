@@ -15,16 +15,19 @@ class GatheringTest {
     @BeforeEach
     void gather() {
         fixture.elect(1);
-        for (int i = 1; i < RaftLimits.GATHER_FROM_ENTRIES; i++) {
-            fixture.proposeInTurn(1, "one of many");
-        }
-        fixture.propose(1, "one of many");
-        assertLeavesInTheNextTurn();
-        fixture.deliverAll(1, 2);
+        proposeMany();
+        assertSent();
         fixture.deliverAll(1, 3);
         fixture.propose(1, "held");
         fixture.fire(1);
         assertHeld();
+    }
+
+    private void proposeMany() {
+        for (int i = 1; i < RaftLimits.GATHER_FROM_ENTRIES; i++) {
+            fixture.proposeInTurn(1, "one of many");
+        }
+        fixture.propose(1, "one of many");
     }
 
     private void assertHeld() {
@@ -38,23 +41,33 @@ class GatheringTest {
         assertEquals(fixture.log(1).lastIndex(), fixture.log(2).lastIndex());
     }
 
-    private void assertLeavesInTheNextTurn() {
+    private void commitTheBatch() {
+        fixture.flush(1);
+        fixture.flush(2);
+        fixture.deliverAll(2, 1);
+        assertHeld();
+    }
+
+    @Test
+    void entriesLeaveInTheFirstTurnAfterTheCommitThatBringsNone() {
+        commitTheBatch();
+        fixture.propose(1, "of a client that was answered");
         assertHeld();
         assertEquals(fixture.core(1).nowNs(), fixture.core(1).deadlineNs());
+
         fixture.fire(1);
+
         assertEquals(1, fixture.sent(1, 2).size());
         assertSent();
     }
 
     @Test
-    void entriesLeaveInTheFirstTurnAfterTheCommitThatBringsNone() {
-        fixture.flush(1);
-        fixture.flush(2);
-        fixture.deliverAll(2, 1);
-        assertHeld();
-        fixture.propose(1, "of a client that was answered");
+    void entriesLeaveWhenAllClientsAreBack() {
+        commitTheBatch();
 
-        assertLeavesInTheNextTurn();
+        proposeMany();
+
+        assertSent();
     }
 
     @Test
