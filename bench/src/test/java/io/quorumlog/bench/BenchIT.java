@@ -3,6 +3,7 @@ package io.quorumlog.bench;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.session.Users;
@@ -178,6 +179,23 @@ final class BenchIT {
         assertEquals(0, outcome.status, outcome.output);
         assertTrue(
                 outcome.output.matches("(?s).*50 clients.*bare fdatasync .* by this: rate \\d.* without tails: \\d.*"),
+                outcome.output);
+        assertEquals(List.of(), left(), outcome.output);
+    }
+
+    @Test
+    void redisTakesItsTurns(@TempDir final Path programs) throws IOException {
+        // It comes with redis-cli, and is the server under another name.
+        final Path program = Path.of("/usr/bin/redis-check-rdb");
+        assumeTrue(Files.isExecutable(program), "Redis is not installed");
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), program);
+
+        final Outcome outcome =
+                run("clients", "--redis=" + server, "--rounds=1", "--seconds=0.3", "--rows=50,tails-50");
+
+        assertEquals(0, outcome.status, outcome.output);
+        assertTrue(
+                outcome.output.matches("(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* by this: p50 \\d.*"),
                 outcome.output);
         assertEquals(List.of(), left(), outcome.output);
     }
