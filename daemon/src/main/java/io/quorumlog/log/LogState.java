@@ -144,9 +144,12 @@ final class LogState {
     }
 
     /**
-     * Makes this the state of a log that begins behind an entry. Of what it held before, only the hard state stays.
+     * Makes this the state of a log that begins behind an entry. Of what it held before, only the hard state stays, and
+     * the cluster if its founding is committed.
      */
     void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
+        cluster = committedCluster();
+        clusterIndex = 0;
         entries.beginBehind(baseIndex);
         terms.beginBehind(baseIndex, baseTerm);
         nonClients.removeFrom(0);

@@ -30,11 +30,13 @@ final class TrimmedLogTest {
     /** Founds a cluster on the level at which logs may be trimmed. */
     private static void found(final LogFixture of) {
         of.log.persistHardState(1, 1, false);
-        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, MEMBERS, Level.RETENTION).encode(bytes, 0)];
-        bytes.getBytes(0, payload);
-        of.append(RecordKind.CLUSTER, payload, 1_000);
+        appendIdentity(of, new ClusterIdentity(5, 6, MEMBERS, Level.RETENTION));
         commitAll(of);
+    }
+
+    private static void appendIdentity(final LogFixture of, final ClusterIdentity identity) {
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
+        of.append(RecordKind.CLUSTER, Arrays.copyOf(bytes.byteArray(), identity.encode(bytes, 0)), 1_000);
     }
 
     private static void commitAll(final LogFixture of) {
@@ -180,10 +182,7 @@ final class TrimmedLogTest {
     @Test
     void logDoesNotBeginWithAFileThatSaysNothingOfTheLogBeforeIt() {
         log().persistHardState(1, 1, false);
-        final UnsafeBuffer identity = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, MEMBERS).encode(identity, 0)];
-        identity.getBytes(0, payload);
-        fixture.append(RecordKind.CLUSTER, payload, 0);
+        appendIdentity(fixture, new ClusterIdentity(5, 6, MEMBERS));
         commitAll(fixture);
         fillTo(fixture, 4);
         fixture.append(RecordKind.LEVEL, new byte[] {2, 0}, 0);
@@ -326,6 +325,23 @@ final class TrimmedLogTest {
             assertEquals("next", member.payloadAt(base + 1));
             assertEquals(isNew, member.log.isBlank());
         }
+    }
+
+    /** The member led at the founding, and died before anybody had its first entry. */
+    @Test
+    void logThatBeginsAnewGivesUpAClusterThatWasNeverFounded() {
+        final LogFixture leader = trimmedLeader();
+        final LogFixture member = new LogFixture(FILE_BYTES);
+        member.log.persistHardState(1, 1, false);
+        appendIdentity(member, new ClusterIdentity(8, 9, MEMBERS, Level.RETENTION));
+
+        member.log.beginAt(begin(leader));
+        assertEquals(5, member.log.clusterIdHigh());
+
+        fillTo(member, 4);
+        member.settle();
+        member.start();
+        assertEquals(5, member.log.clusterIdHigh());
     }
 
     /** The mistake: a start that reads the newest files takes the begin before them for one that was torn off. */
