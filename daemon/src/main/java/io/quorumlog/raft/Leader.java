@@ -112,7 +112,16 @@ final class Leader extends Role {
 
     /** Whether a client's entry would be taken now. */
     boolean acceptsProposals() {
-        return transfer == null && appendedBytes - committedBytes <= RaftLimits.UNCOMMITTED_BYTES && raft.hasRoom();
+        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES);
+    }
+
+    /** Likewise for an entry of the cluster's own. Busy clients must not keep out the entry that trims the log. */
+    boolean acceptsOwn() {
+        return acceptsWithin(2 * RaftLimits.UNCOMMITTED_BYTES) && knowsWhatIsCommitted();
+    }
+
+    private boolean acceptsWithin(final long uncommittedBytes) {
+        return transfer == null && appendedBytes - committedBytes <= uncommittedBytes && raft.hasRoom();
     }
 
     long append(final byte kind, final DirectBuffer payload, final int offset, final int length) {

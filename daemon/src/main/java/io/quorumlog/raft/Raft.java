@@ -304,7 +304,7 @@ public final class Raft {
      * @return its index; {@link #NOT_ACCEPTED} if this is no leader, or a leader that takes none now
      */
     public long proposeOwn(final byte kind, final DirectBuffer payload, final int offset, final int length) {
-        return role instanceof Leader leader && leader.acceptsProposals() && leader.knowsWhatIsCommitted()
+        return role instanceof Leader leader && leader.acceptsOwn()
                 ? leader.append(kind, payload, offset, length)
                 : NOT_ACCEPTED;
     }

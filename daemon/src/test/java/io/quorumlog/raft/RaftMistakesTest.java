@@ -22,7 +22,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -735,6 +737,20 @@ class RaftMistakesTest {
             }
             assertFalse(fixture.core(1).acceptsProposals());
             assertEquals(RaftLimits.UNCOMMITTED_BYTES >> 20, taken, 1);
+        }
+
+        /** The mistake: clients that keep the leader at its bound also keep it from trimming, and the disk fills. */
+        @Test
+        void leaderAtItsBoundStillTakesTheEntryThatTrims() {
+            final CoreFixture fixture = streamingLeader();
+            final String large = "x".repeat(1 << 20);
+            while (fixture.core(1).acceptsProposals()) {
+                fixture.propose(1, large);
+            }
+
+            final long next = fixture.log(1).lastIndex() + 1;
+            assertEquals(
+                    next, fixture.core(1).proposeOwn(RecordKind.TRIM, new UnsafeBuffer(new byte[8]), 0, Long.BYTES));
         }
 
         /** The mistake: once the bound was reached, an answer that commits everything at a stroke does not lift it. */
