@@ -227,6 +227,7 @@ public final class FlushThread {
             directory.check();
             maintainSpace();
             final long writtenByLoop = background.writtenBytes();
+            final long bytesBefore = flushedBytes;
             final long target = requestedSeq;
             if (target > flushedSeq) {
                 flush(target, writtenByLoop);
@@ -242,7 +243,7 @@ public final class FlushThread {
             if (last) {
                 return;
             }
-            space.deleteSome();
+            space.deleteSome(flushedBytes - bytesBefore);
             isIdle = true;
             for (long leftNs = dueInNs(); leftNs > 0 && !isWoken; leftNs = dueInNs()) {
                 LockSupport.parkNanos(this, leftNs);

@@ -255,9 +255,17 @@ final class LogSpace {
         return worked || hasReserved;
     }
 
-    /** Likewise, for what nobody waits for: takes a step to delete old files, if there are any that may go. */
-    boolean deleteSome() {
-        return oldFiles.deleteSome();
+    /**
+     * Likewise, for what nobody waits for: takes a step to delete old files, if there are any that may go. It takes more
+     * steps behind a large flush, or else such flushes would fill the disk faster than files go.
+     */
+    boolean deleteSome(final long flushedBytes) {
+        final long most = 1 + 2 * flushedBytes / OldFiles.STEP_BYTES;
+        int steps = 0;
+        while (steps < most && oldFiles.deleteSome()) {
+            steps++;
+        }
+        return steps > 0;
     }
 
     /** Nanoseconds until there is work that needs no word from the loop. On the flush thread. */

@@ -254,7 +254,7 @@ class ScrubTest {
             assertTrue(files.isWaitedFor.await(20, TimeUnit.SECONDS));
             space.maintain();
             space.deleteBefore(3);
-            while (space.deleteSome()) {
+            while (space.deleteSome(0)) {
                 // Until the first two are gone.
             }
             files.pleases.countDown();

@@ -152,7 +152,7 @@ class TrimmedDirectoryTest {
 
             assertTrue(written.opened.stream().bytes() < bytes);
             int steps = 0;
-            while (space.deleteSome()) {
+            while (space.deleteSome(0)) {
                 steps++;
                 final Path oldest = directory.resolve(FileCycle.fileName(1));
                 assertTrue(
@@ -164,6 +164,21 @@ class TrimmedDirectoryTest {
             }
             assertEquals(2 * (FILES - 2) + 1, steps);
             assertEquals(entries, written.entries());
+            assertEquals(FILES - 1, numbers(directory)[0]);
+            assertEquals(List.of(), discarded());
+        }
+    }
+
+    @Test
+    void moreIsDeletedBehindALargeFlush() throws IOException {
+        try (TrimmedLog written = new TrimmedLog(directory).fillTo(FILES)) {
+            written.trim(written.log.lastIndex() - 2);
+            final LogSpace space = written.opened.records().space();
+            space.maintain();
+            assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
+
+            space.deleteSome(FILES * OldFiles.STEP_BYTES);
+
             assertEquals(FILES - 1, numbers(directory)[0]);
             assertEquals(List.of(), discarded());
         }
@@ -195,9 +210,9 @@ class TrimmedDirectoryTest {
             assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
             do {
                 assertFalse(space.isDiskShort());
-                space.deleteSome();
+                space.deleteSome(0);
             } while (numbers(directory)[0] < FILES - 1);
-            while (space.deleteSome()) {
+            while (space.deleteSome(0)) {
                 // What is left of the last one.
             }
 
