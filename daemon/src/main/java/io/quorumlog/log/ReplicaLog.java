@@ -223,6 +223,36 @@ public final class ReplicaLog implements RaftLog {
                                 <= state.trimmedBefore().value();
     }
 
+    /** Like {@link #hasTrimmedFile()}, but not for files that can go only together with one that is not trimmed yet. */
+    public boolean hasFileToDelete() {
+        final LogFiles files = state.files();
+        for (int file = files.oldest() + 1;
+                file <= files.newest()
+                        && state.entries().firstIndex(file)
+                                <= state.trimmedBefore().value();
+                file++) {
+            if (files.stateOffset(file) > 0) {
+                return true;
+            }
+        }
+        return files.oldest() > oldestOnDisk;
+    }
+
+    /** Whether room is about to be made: an entry that trims the log waits for its commit, or a file for its deletion. */
+    public boolean isTrimUnderWay() {
+        return nextFirstIndex() > state.trimmedBefore().value() || hasFileToDelete();
+    }
+
+    /** Index of the newest committed entry that has trimmed the log; 0 where that is not known. */
+    public long trimIndex() {
+        return state.trimmedBefore().index();
+    }
+
+    /** Number of the file that is appended to. */
+    public int newestFile() {
+        return state.files().newest();
+    }
+
     /** Whether an entry is in the oldest file or one of the next three. */
     public boolean isNearBegin(final long index) {
         final LogFiles files = state.files();
@@ -254,6 +284,22 @@ public final class ReplicaLog implements RaftLog {
         final int first = firstUntrimmedFile();
         final boolean goes = first + 2 <= files.newest() && files.lastTimestampMs(first) < olderThanMs;
         return state.entries().firstIndex(goes ? first + 1 : first);
+    }
+
+    /**
+     * Index below which the log must be trimmed so that this many files more can be deleted. More go if the log can't
+     * begin with the next one. Fewer go if it can't begin with any later one. The two newest files always stay.
+     */
+    public long beginThatFrees(final int count) {
+        final LogFiles files = state.files();
+        final int first = firstUntrimmedFile();
+        int begin = first;
+        for (int file = first + 1; file < files.newest() && begin - first < count; file++) {
+            if (files.stateOffset(file) > 0) {
+                begin = file;
+            }
+        }
+        return state.entries().firstIndex(begin);
     }
 
     /** The file that holds the first entry that is not trimmed. */

@@ -417,8 +417,11 @@ final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     @Override
-    public void cutOffIfStalled() {
-        if (!output.isEmpty() && clients.nowNs() - lastMovedNs >= NetLimits.STALLED_INPUT_NS) {
+    public void cutOff(final boolean isUrgent) {
+        if (isUrgent) {
+            clients.logForeign(this, "is being sent entries that must be deleted now, because the disk is short");
+            close();
+        } else if (!output.isEmpty() && clients.nowNs() - lastMovedNs >= NetLimits.STALLED_INPUT_NS) {
             clients.logForeign(this, "takes nothing of a reply, and its entries are to be deleted");
             close();
         }

@@ -143,7 +143,7 @@ public final class Replica implements ReplicaPort {
         } else if (message instanceof StartLog start && start.term() >= raft.term()) {
             checkBegin(from, start);
         } else if (message instanceof AppendReply reply) {
-            retention.onDisk(from, reply.isDiskShort());
+            retention.onReply(from, reply);
         }
         raft.onMessage(from, message);
     }

@@ -43,7 +43,7 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public void send(final int to, final PeerMessage message) {
         if (message instanceof AppendReply reply) {
-            reply.diskShort(surroundings.isDiskShort());
+            reply.diskShort(ShortDisks.needsRoom(log, surroundings));
         }
         final int length = message.frameLength();
         final MutableDirectBuffer target = transport.claim(to, length);

@@ -129,7 +129,7 @@ final class ReplicaStatus {
     private NodeStatus.Retained retained(final long nowNs) {
         final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
         final boolean isHeldByLevel = config.retention().isLimited() && log.level() < Level.RETENTION;
-        final String keptFor = isHeldByLevel ? "level" : trimmedFiles.keptFor();
+        final String keptFor = isHeldByLevel ? "level, until LEVEL " + Level.RETENTION : trimmedFiles.keptFor();
         return new NodeStatus.Retained(
                 config.retention().bytes(),
                 config.retention().ms(),

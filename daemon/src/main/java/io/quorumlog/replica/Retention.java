@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
@@ -22,7 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the monotonic one disagree on how much time has passed.
  */
 final class Retention {
-    private static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Time between two looks. A short disk goes on filling meanwhile. */
+    static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** Time between two files that go by age. */
     private static final long AGE_PACE_NS = TimeUnit.MINUTES.toNanos(1);
     /** The clocks may be this far apart. */
@@ -34,11 +36,10 @@ final class Retention {
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
-    private final Surroundings surroundings;
+    private final ShortDisks shortDisks;
     private final boolean[] connected;
     private final long[] retainBytes;
     private final long[] retainMs;
-    private final boolean[] isShort;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
 
     private long nextLookNs;
@@ -49,11 +50,10 @@ final class Retention {
     Retention(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings, final long nowNs) {
         this.config = config;
         this.log = log;
-        this.surroundings = surroundings;
+        shortDisks = new ShortDisks(config, log, surroundings, nowNs);
         connected = new boolean[config.members().size()];
         retainBytes = new long[connected.length];
         retainMs = new long[connected.length];
-        isShort = new boolean[connected.length];
         nextLookNs = nowNs + EVERY_NS;
     }
 
@@ -64,15 +64,11 @@ final class Retention {
 
     void onConnection(final int member, final boolean up) {
         connected[config.slotOf(member)] = up;
-        isShort[config.slotOf(member)] = false;
+        shortDisks.onWord(member, false, 0);
     }
 
-    /** A sender, who need not be a member, says whether its disk has less free than its {@code retain-free-bytes}. */
-    void onDisk(final int member, final boolean isDiskShort) {
-        final int slot = config.slotOf(member);
-        if (slot >= 0) {
-            isShort[slot] = isDiskShort;
-        }
+    void onReply(final int member, final AppendReply reply) {
+        shortDisks.onWord(member, reply.isDiskShort(), reply.matchIndex());
     }
 
     /** Lets a leader trim what need not be kept. Costs next to nothing where nothing is due. */
@@ -98,8 +94,8 @@ final class Retention {
                 agedAtNs = nowNs;
             }
         }
-        if (isAnyDiskShort() && !log.hasTrimmedFile()) {
-            first = Math.max(first, log.beginOfNextFile(Long.MAX_VALUE)); // the next one when this one is deleted
+        if (shortDisks.isStepDue()) {
+            first = Math.max(first, shortDisks.step(nowNs));
         }
         final long trimmed = Math.min(first, raft.commitIndex() + 1);
         if (trimmed > Math.max(log.firstIndex(), log.nextFirstIndex())) {
@@ -135,15 +131,6 @@ final class Retention {
         if (clockOffsetMs == NEVER || leaptAtNs == nowNs) {
             clockOffsetMs = offsetMs;
         }
-    }
-
-    private boolean isAnyDiskShort() {
-        for (final boolean each : isShort) {
-            if (each) {
-                return true;
-            }
-        }
-        return surroundings.isDiskShort();
     }
 
     /** 0 keeps all, so it is the most generous. */

@@ -9,30 +9,34 @@ import java.util.concurrent.TimeUnit;
 /**
  * Lets a member's files go whose entries are all trimmed, but not under a client that is being sent one of them, nor
  * under a follower that nearly has them. That is a courtesy with an end: one that takes nothing for long is cut off, and
- * a follower that loses the race begins where the log begins. While the disk is short, no file waits for a follower.
+ * a follower that loses the race begins where the log begins. While the disk is short, no file waits for a follower,
+ * and for a client only a moment.
  */
 final class TrimmedFiles {
-    private static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** A follower counts for so long. */
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(5);
+    /** On a short disk, a client has so long to take its reply. */
+    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long NOT_WAITING = Long.MIN_VALUE;
+    private static final String READER = "reader";
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
     private final Surroundings surroundings;
     private long nextLookNs;
     private long waitsSinceNs = NOT_WAITING;
+    private long readSinceNs;
     private String keptFor = "";
 
     TrimmedFiles(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings, final long nowNs) {
         this.config = config;
         this.log = log;
         this.surroundings = surroundings;
-        nextLookNs = nowNs + EVERY_NS;
+        nextLookNs = nowNs + Retention.EVERY_NS;
     }
 
-    /** Why files are still there that may go: {@code reader} or {@code member n}; empty if none are kept. */
+    /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
     String keptFor() {
         return keptFor;
     }
@@ -41,9 +45,9 @@ final class TrimmedFiles {
         if (nowNs < nextLookNs) {
             return;
         }
-        nextLookNs = nowNs + EVERY_NS;
-        if (!log.hasTrimmedFile()) {
-            keptFor = "";
+        nextLookNs = nowNs + Retention.EVERY_NS;
+        if (!log.hasFileToDelete()) {
+            keptFor = log.hasTrimmedFile() ? "later files" : "";
             waitsSinceNs = NOT_WAITING;
             return;
         }
@@ -54,10 +58,13 @@ final class TrimmedFiles {
         final long needed = Math.min(read, isPatient ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
         log.dropTrimmed(needed);
         // If not, they are there only for a moment, until a start would know what is trimmed.
-        final boolean isKept = log.hasTrimmedFile() && needed < log.firstIndex();
-        keptFor = !isKept ? "" : read == needed ? "reader" : "member " + near;
+        final boolean isKept = log.hasFileToDelete() && needed < log.firstIndex();
+        if (!keptFor.equals(READER)) {
+            readSinceNs = nowNs;
+        }
+        keptFor = !isKept ? "" : read == needed ? READER : "member " + near;
         if (isKept) {
-            sessions.cutOffStalled(log.firstIndex());
+            sessions.cutOffReaders(log.firstIndex(), surroundings.isDiskShort() && nowNs - readSinceNs >= MOMENT_NS);
         }
     }
 

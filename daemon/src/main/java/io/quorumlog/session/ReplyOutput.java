@@ -37,10 +37,12 @@ public interface ReplyOutput {
     boolean isOverfull();
 
     /**
-     * Closes the connection if what is queued has waited for long without the client taking any of it. Called while that
-     * does harm. Where nobody watches connections, nothing happens.
+     * Closes the connection, because its reply keeps entries from being deleted. Where nobody watches connections, nothing
+     * happens.
+     *
+     * @param isUrgent if not, it is closed only if the client has taken nothing of what is queued for long
      */
-    default void cutOffIfStalled() {}
+    default void cutOff(final boolean isUrgent) {}
 
     /**
      * To be called when the session has made progress by itself, in {@link Sessions#onProgress}. Requests that it left

@@ -123,13 +123,14 @@ public final class Sessions {
     }
 
     /**
-     * Cuts off the clients that have taken nothing for long, though they are being sent entries below this index. Such an
-     * entry can't be deleted meanwhile.
+     * Cuts off clients that are being sent entries below this index, because such an entry can't be deleted meanwhile.
+     *
+     * @param isUrgent whether all of them are cut off, or only those that have taken nothing for long
      */
-    public void cutOffStalled(final long index) {
+    public void cutOffReaders(final long index, final boolean isUrgent) {
         for (int i = waitingCount - 1; i >= 0; i--) {
             if (waiting[i].indexBeingWritten() < index) {
-                waiting[i].output().cutOffIfStalled(); // then the last one, which has had its turn, is in its place
+                waiting[i].output().cutOff(isUrgent); // then the last one, which has had its turn, is in its place
             }
         }
     }

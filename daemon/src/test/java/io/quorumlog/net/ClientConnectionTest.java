@@ -271,10 +271,25 @@ class ClientConnectionTest {
         }
     }
 
+    @Test
+    void clientThatKeepsEntriesIsCutOffAtOnceWhereThatIsUrgent() throws IOException {
+        try (Socket socket = node.client()) {
+            socket.getOutputStream().write(append(new byte[MEBIBYTE]));
+            send(socket, "READ 1 COUNT 1\r\n".repeat(100)); // more than the system keeps for a socket
+
+            await().atMost(TestNode.PATIENCE).until(() -> outputBytes() > 0);
+            await().atMost(TestNode.PATIENCE)
+                    .until(() -> node.call(() -> {
+                        node.replica.sessions().cutOffReaders(Long.MAX_VALUE, true);
+                        return node.loop.clientConnections() == 0;
+                    }));
+        }
+    }
+
     private static long connectionsAfterALookAtStalledOnes(final TestNode of) {
         of.call(() -> null); // a turn, in which the loop looks at its clock
         return of.call(() -> {
-            of.replica.sessions().cutOffStalled(Long.MAX_VALUE);
+            of.replica.sessions().cutOffReaders(Long.MAX_VALUE, false);
             return of.loop.clientConnections();
         });
     }

@@ -90,8 +90,12 @@ final class UpgradeIT {
 
         assertEquals(0, cluster.terminate(third), cluster.node(third)::output);
         cluster.giveVersion(third, Version.TODAY);
-        cluster.start(third, Map.of("QUORUMLOG_MAX_LEVEL", "1"));
+        cluster.start(third, Map.of("QUORUMLOG_MAX_LEVEL", "1", "QUORUMLOG_RETAIN_BYTES", "1" + "0".repeat(16)));
         cluster.awaitAllCount();
+        final String warnings = cluster.node(third).output();
+        assertTrue(warnings.contains("the command LEVEL 2 raises it at once, and ends the way back"), warnings);
+        assertTrue(warnings.contains("the log can't keep so much"), warnings);
+        assertEquals("level, until LEVEL 2", cluster.status(third).get("kept_for"));
         leadInTurn();
         final String refusal =
                 assertInstanceOf(RespClient.Failure.class, raiseLevel()).message();

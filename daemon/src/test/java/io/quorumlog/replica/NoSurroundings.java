@@ -2,13 +2,18 @@ package io.quorumlog.replica;
 
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.PendingText;
+import java.util.function.BooleanSupplier;
 
 /**
  * Says nothing of interest, and listens to nothing.
  *
  * @param connected whether all members are connected
  */
-record NoSurroundings(boolean connected) implements Surroundings {
+record NoSurroundings(boolean connected, BooleanSupplier diskShort) implements Surroundings {
+    NoSurroundings(final boolean connected) {
+        this(connected, () -> false);
+    }
+
     @Override
     public boolean isConnected(final int member) {
         return connected;
@@ -26,7 +31,7 @@ record NoSurroundings(boolean connected) implements Surroundings {
 
     @Override
     public boolean isDiskShort() {
-        return false;
+        return diskShort.getAsBoolean();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.quorumlog.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.MemoryRecordStream;
@@ -29,6 +31,7 @@ class RetentionTest {
     private final ReplicaLog log = newLog(stream);
     private long nowNs = 1;
     private long leapMs;
+    private boolean isDiskShort;
     private final long[] firstIndexes = new long[20];
     private Raft raft;
     private Retention retention;
@@ -63,7 +66,7 @@ class RetentionTest {
     private void lead(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         final Levels levels = new Levels(config(0, 0, 1), log, identity, nowNs);
-        final Surroundings nobody = new NoSurroundings(true);
+        final Surroundings nobody = new NoSurroundings(true, () -> isDiskShort);
         raft = new Raft(
                 new RaftConfig(1, new int[] {1}, HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
@@ -79,6 +82,14 @@ class RetentionTest {
         while (raft.role() != RoleKind.LEADER) {
             pass(6 * HEARTBEAT_NS);
         }
+        fillTo(files);
+    }
+
+    private void fillTo(final int files) {
+        fillTo(files, TimeUnit.SECONDS.toNanos(1));
+    }
+
+    private void fillTo(final int files, final long nsPerFile) {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[100]);
         while (stream.currentFile() < files) {
             final int file = stream.currentFile();
@@ -86,7 +97,7 @@ class RetentionTest {
             if (file != stream.currentFile()) {
                 firstIndexes[file] = log.lastIndex();
             }
-            pass(file == stream.currentFile() ? 0 : TimeUnit.SECONDS.toNanos(1));
+            pass(file == stream.currentFile() ? 0 : nsPerFile);
         }
     }
 
@@ -172,24 +183,92 @@ class RetentionTest {
         assertTrue(firstAfter(1_000) > 1, "after an hour without another leap the clock is believed");
     }
 
+    /** Member 3 answers that it has the whole log. */
+    private void answer(final boolean needsRoom) {
+        retention.onReply(
+                3,
+                new AppendReply()
+                        .wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 3, 1)
+                        .matchIndex(log.lastIndex())
+                        .diskShort(needsRoom));
+    }
+
+    private void deleteTrimmed() {
+        log.mark();
+        pass(0);
+        assertTrue(log.dropTrimmed(Long.MAX_VALUE));
+    }
+
     @Test
-    void shortDiskOfAnyMemberCostsTheOldestFile() {
+    void ownShortDiskCostsOneFileAfterTheOther() {
         lead(0, 0, 8);
         assertEquals(1, firstAfter(2));
 
-        retention.onDisk(3, true);
+        isDiskShort = true;
         assertEquals(firstIndexes()[1], firstAfter(1));
         assertEquals(firstIndexes()[1], firstAfter(5), "the next one goes when this one is deleted");
-        log.mark();
-        pass(0);
-        log.dropTrimmed(Long.MAX_VALUE);
+        deleteTrimmed();
         assertEquals(firstIndexes()[2], firstAfter(1));
 
-        retention.onDisk(3, false);
-        log.mark();
-        pass(0);
-        log.dropTrimmed(Long.MAX_VALUE);
+        isDiskShort = false;
+        deleteTrimmed();
         assertEquals(firstIndexes()[2], firstAfter(5));
+    }
+
+    /** The mistake: a member that lags, or has a slow reader, costs the whole log. */
+    @Test
+    void shortDiskOfAnotherMemberCostsAFileEachTimeThatItHasCaughtUp() {
+        lead(0, 0, 8);
+
+        answer(true);
+        assertEquals(firstIndexes()[1], firstAfter(1));
+        deleteTrimmed();
+        assertEquals(firstIndexes()[1], firstAfter(5), "it has not got the entry that trims");
+
+        answer(true);
+        assertEquals(firstIndexes()[2], firstAfter(1));
+        answer(true);
+        assertEquals(firstIndexes()[3], firstAfter(1), "though the leader itself still has the file before");
+        answer(false);
+        assertEquals(firstIndexes()[3], firstAfter(5));
+    }
+
+    @Test
+    void memberAsksForRoomOnlyWhenItHasNothingLeftToDelete() {
+        lead(0, 0, 8);
+        final Surroundings shortDisk = new NoSurroundings(true, () -> true);
+        assertTrue(ShortDisks.needsRoom(log, shortDisk));
+
+        retention.trim(raft, firstIndexes()[1]);
+        assertFalse(ShortDisks.needsRoom(log, shortDisk), "the entry waits for its commit");
+        pass(0);
+        assertFalse(ShortDisks.needsRoom(log, shortDisk), "the file waits for its deletion");
+        deleteTrimmed();
+        assertTrue(ShortDisks.needsRoom(log, shortDisk));
+    }
+
+    /** The mistake: files are filled faster than one a step, and so is the disk. */
+    @Test
+    void asManyFilesGoAsALoadHasBegunMeanwhile() {
+        lead(0, 0, 8);
+        answer(true);
+        assertEquals(firstIndexes()[1], firstAfter(1));
+
+        fillTo(11);
+        answer(true);
+        assertEquals(firstIndexes()[4], firstAfter(1));
+
+        fillTo(14);
+        firstAfter(10);
+        answer(true);
+        assertEquals(firstIndexes()[5], firstAfter(1), "that load is long ago");
+
+        answer(true);
+        fillTo(15, 0);
+        pass(Retention.EVERY_NS);
+        retention.onTurn(raft, nowNs, wallMs());
+        pass(0);
+        assertEquals(firstIndexes()[7], log.firstIndex(), "one more, because the last step was too small");
     }
 
     /** No connection takes anything. */

@@ -32,6 +32,7 @@ class TrimmedReplicaTest {
     private Client client;
     private long nowNs;
     private long leapMs;
+    private boolean isDiskShort;
 
     private void start(final int maxLevel) {
         final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
@@ -56,7 +57,7 @@ class TrimmedReplicaTest {
                 log,
                 new Nowhere(),
                 bound -> 0,
-                new NoSurroundings(true),
+                new NoSurroundings(true, () -> isDiskShort),
                 null,
                 nowNs);
         turns(20);
@@ -168,6 +169,47 @@ class TrimmedReplicaTest {
     }
 
     @Test
+    void readerKeepsNoFileOnAShortDisk() {
+        start(Level.NEWEST);
+        append();
+        final Client reader = new Client();
+        reader.hasRoom = false;
+        reader.send("READ 2 COUNT 100");
+
+        isDiskShort = true;
+        turns(20);
+
+        assertTrue(log.baseIndex() > 0);
+        assertEquals(1, replica.sessions().openCount());
+    }
+
+    /** The mistake: the first file is trimmed, can't go without the second, and the disk fills meanwhile. */
+    @Test
+    void filesOfTheFirstLevelGoTogetherOnAShortDisk() {
+        start(Level.FIRST);
+        append();
+        start(Level.NEWEST);
+        assertEquals("level, until LEVEL 2", status("kept_for"));
+        client.ask("LEVEL 2");
+        isDiskShort = true;
+        turns(20);
+        assertEquals(1, log.firstIndex(), "no file could be deleted yet");
+
+        isDiskShort = false;
+        client.ask("TRIM " + IN_THE_MIDDLE);
+        turns(10);
+        assertEquals("later files", status("kept_for"));
+        final int newest = stream.currentFile();
+        while (stream.currentFile() < newest + 2) {
+            client.ask("APPEND " + "x".repeat(100));
+        }
+        isDiskShort = true;
+        turns(20);
+
+        assertEquals(newest + 1, stream.firstFile());
+    }
+
+    @Test
     void clockThatLeapsIsNamedWhereFilesWouldGoByAge() {
         start(Level.NEWEST);
         assertEquals("", status("kept_for"));
@@ -248,8 +290,11 @@ class TrimmedReplicaTest {
         }
 
         @Override
-        public void cutOffIfStalled() {
+        public void cutOff(final boolean isUrgent) {
             isWatched = true;
+            if (isUrgent) {
+                session.close();
+            }
         }
 
         @Override

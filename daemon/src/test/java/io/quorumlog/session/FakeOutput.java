@@ -60,7 +60,7 @@ final class FakeOutput implements ReplyOutput {
     }
 
     @Override
-    public void cutOffIfStalled() {
+    public void cutOff(final boolean isUrgent) {
         whenStalled.run();
     }
 

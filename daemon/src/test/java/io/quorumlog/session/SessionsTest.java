@@ -147,7 +147,7 @@ class SessionsTest {
             };
         }
 
-        sessions.cutOffStalled(3);
+        sessions.cutOffReaders(3, false);
 
         assertEquals(List.of("READ 2", "TAIL 1", "READ 1"), asked);
         assertEquals(3, sessions.openCount());

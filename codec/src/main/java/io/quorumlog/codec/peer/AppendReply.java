@@ -101,7 +101,7 @@ public final class AppendReply extends PeerMessage {
         return this;
     }
 
-    /** Whether the follower's disk has less free than it is to have: the leader may trim the log. */
+    /** Whether the follower's disk has less free than it is to have, and no trimmed file is left to delete. */
     public boolean isDiskShort() {
         return flag(FLAGS_OFFSET, DISK_SHORT);
     }
