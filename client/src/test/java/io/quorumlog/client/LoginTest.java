@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Users and passwords. The clients have more time than the tests: what is refused must be told at once. */
 @Timeout(20)
@@ -100,14 +102,19 @@ class LoginTest {
         assertEquals(a.address() + " says NOAUTH Authentication required.", e.getMessage());
     }
 
-    @Test
-    void foreignServerIsNotTakenForOneThatRefuses() {
+    @ParameterizedTest
+    @CsvSource({
+        "STATUS, ERR unknown command 'STATUS'",
+        "STATUS, ERR max number of clients reached",
+        "AUTH, ERR max number of clients reached"
+    })
+    void foreignServerIsNotTakenForOneThatRefuses(String command, String error) {
         AtomicInteger foreignAnswers = new AtomicInteger(4);
         for (var node : List.of(a, b)) {
             node.script((words, session) -> {
-                boolean isForeign = words.get(0).equals("STATUS") && foreignAnswers.getAndDecrement() > 0;
+                boolean isForeign = words.get(0).equals(command) && foreignAnswers.getAndDecrement() > 0;
                 if (isForeign) {
-                    session.reply("-ERR unknown command 'STATUS'\r\n");
+                    session.reply("-" + error + "\r\n");
                 }
                 return isForeign;
             });

@@ -33,6 +33,10 @@ import javax.net.ssl.SSLException;
 public final class NodeConnection implements AutoCloseable {
     private static final int IN_BYTES = 64 * 1024;
 
+    /** How the errors begin by which a node refuses a client. */
+    private static final List<String> REFUSALS =
+            List.of("NOAUTH", "WRONGPASS", "NOPERM", "DENIED", "ERR AUTH", "ERR this port speaks TLS only");
+
     private final ServerAddress address;
     private final SocketChannel channel;
     private ByteChannel stream; // the same, or TLS on it
@@ -158,7 +162,7 @@ public final class NodeConnection implements AutoCloseable {
         if (reply instanceof Reply.Failure failure) {
             throw isUnknownCommand(failure)
                     ? new IOException("not a quorumlog node: it does not know STATUS")
-                    : refusal(failure);
+                    : trouble(failure);
         }
         if (!(reply instanceof Reply.Bulk text)) {
             throw new IOException("not a quorumlog node: its status is no text");
@@ -279,9 +283,9 @@ public final class NodeConnection implements AutoCloseable {
     }
 
     /** A node of an older release does not know AUTH, and serves everybody. */
-    private static void checkLogin(Reply reply) throws RefusedException {
+    private static void checkLogin(Reply reply) throws IOException {
         if (reply instanceof Reply.Failure failure && !isUnknownCommand(failure)) {
-            throw refusal(failure);
+            throw trouble(failure);
         }
     }
 
@@ -289,8 +293,12 @@ public final class NodeConnection implements AutoCloseable {
         return reply.text().startsWith("ERR unknown command");
     }
 
-    private static RefusedException refusal(Reply.Failure reply) {
-        return new RefusedException("says " + reply.text());
+    /** Only a refusal ends the attempts. Any other error may pass, or come from a server that is no node. */
+    private static IOException trouble(Reply.Failure reply) {
+        String message = "says " + reply.text();
+        return REFUSALS.stream().anyMatch(reply.text()::startsWith)
+                ? new RefusedException(message)
+                : new IOException(message);
     }
 
     private Reply parse() throws IOException {
