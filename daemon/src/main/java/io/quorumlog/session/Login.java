@@ -22,6 +22,9 @@ final class Login {
     /** Null: anonymous. */
     private String user;
 
+    /** Whether the client was a user, and that user is gone. */
+    private boolean isRemoved;
+
     private Rank rank;
 
     Login(final Visitor visitor, final Guard guard, final ReplicatedLog log) {
@@ -35,7 +38,10 @@ final class Login {
         return rank;
     }
 
-    /** Goes by another guard. Whoever is no user any more is what he was before AUTH. */
+    /**
+     * Goes by another guard. Whoever is no user any more is refused until he logs in again. As an anonymous client he might do
+     * more than before.
+     */
     void guard(final Guard current) {
         guard = current;
         final Users users = current.users();
@@ -44,8 +50,13 @@ final class Login {
             passwordUser = null;
             known = byCertificate(visitor.certificateName());
         }
+        isRemoved = known == null && (isRemoved || user != null);
         user = known == null ? null : known.name();
-        rank = known == null ? current.rankOfAnonymous(visitor) : known.rank();
+        if (known != null) {
+            rank = known.rank();
+        } else {
+            rank = isRemoved ? Rank.NONE : current.rankOfAnonymous(visitor);
+        }
     }
 
     private Users.User byCertificate(final String name) {
@@ -105,6 +116,7 @@ final class Login {
         if (known == null) {
             return WRONG_PASSWORD;
         }
+        isRemoved = false;
         passwordUser = known.name();
         user = known.name();
         rank = known.rank();

@@ -412,6 +412,22 @@ class ClientSessionAuthTest {
                 WRONGPASS, client().line("AUTH reader " + password("reader")).replies());
     }
 
+    /** Those who don't say who they are may do all. */
+    @Test
+    void removedUserDoesNotBecomeAnonymous() {
+        final FakeClient client = client("reader");
+        users.remove("reader");
+
+        guard(Guard.Anonymous.ANY);
+        assertEquals(NOAUTH, client.line("TRIM 1").replies());
+        guard(Guard.Anonymous.ANY);
+        assertEquals(NOAUTH, client.line("PING").replies());
+
+        assertEquals(
+                "+OK\r\n+PONG\r\n",
+                client.line("AUTH admin " + password("admin"), "PING").replies());
+    }
+
     /** Else a removed user would read all that is ever appended. */
     @ParameterizedTest
     @ValueSource(strings = {"TAIL 1", "READ 2 BLOCK 0", "EVENTS 1 BLOCK 0", "SUBSCRIBE +switch-master"})
