@@ -14,10 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,6 +72,48 @@ final class TlsContextTest {
         assertSays(
                 "no such file", assertThrows(IOException.class, context::renew).getMessage());
         assertFalse(context.renew(), "a missing file is told once");
+    }
+
+    /** The signer's clock may be ahead of the node's. */
+    @Test
+    @Timeout(60)
+    void certificateThatIsNotValidYetIsTakenWhenItIs() throws Exception {
+        final TestCertificates.Pair early = certificates.local("early");
+        final TlsContext context = TlsContext.open(new TlsFiles(early.cert(), early.key(), certificates.ca()));
+        final SSLContext first = context.current();
+        writeValidSoon(early);
+        assertFalse(context.renew());
+        assertSays(
+                "is valid only from",
+                assertThrows(IOException.class, context::renew).getMessage());
+        assertSame(first, context.current());
+
+        while (!context.renew()) {
+            Thread.sleep(50);
+        }
+
+        assertNotSame(first, context.current());
+    }
+
+    /** Uses keytool, because {@code openssl x509} before 3.4 can't set a certificate's beginning. */
+    private static void writeValidSoon(final TestCertificates.Pair pair) throws Exception {
+        final Path file = directory.resolve("soon.p12");
+        final String password = "changeit";
+        final List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
+        command.addAll(List.of("-genkeypair -alias own -keyalg EC -dname CN=soon -startdate +4S".split(" ")));
+        command.addAll(List.of("-keystore", file.toString(), "-storepass", password));
+        assertEquals(0, new ProcessBuilder(command).start().waitFor());
+        final KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+        writePem(pair.cert(), "CERTIFICATE", store.getCertificate("own").getEncoded());
+        writePem(
+                pair.key(),
+                "PRIVATE KEY",
+                store.getKey("own", password.toCharArray()).getEncoded());
+    }
+
+    private static void writePem(final Path file, final String kind, final byte[] bytes) throws IOException {
+        final String block = Base64.getMimeEncoder().encodeToString(bytes);
+        Files.writeString(file, "-----BEGIN " + kind + "-----\n" + block + "\n-----END " + kind + "-----\n");
     }
 
     @ParameterizedTest
