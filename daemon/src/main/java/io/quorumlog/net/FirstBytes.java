@@ -13,6 +13,9 @@ final class FirstBytes implements ByteChannel {
     /** How many bytes tell TLS from a command, and from a frame between members. */
     private static final int ENOUGH = 3;
 
+    /** More than the hello of a TLS client takes. */
+    private static final int HELLO_BYTES = 4 * 1024;
+
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_MAJOR_VERSION = 3;
 
@@ -24,7 +27,8 @@ final class FirstBytes implements ByteChannel {
     }
 
     private final SocketChannel socket;
-    private final ByteBuffer first = ByteBuffer.allocate(ENOUGH);
+    private ByteBuffer first = ByteBuffer.allocate(ENOUGH);
+    private boolean isAnswered;
 
     FirstBytes(final SocketChannel socket) {
         this.socket = socket;
@@ -73,6 +77,23 @@ final class FirstBytes implements ByteChannel {
         return language;
     }
 
+    /** Whether a client of TLS has gone. The stream's end stands behind its hello, so this reads the hello ahead. */
+    boolean hasHungUp() {
+        first = ByteBuffer.allocate(HELLO_BYTES).put(first);
+        try {
+            return socket.read(first) < 0 || socket.read(first) < 0;
+        } catch (final IOException e) {
+            return true;
+        } finally {
+            first.flip();
+        }
+    }
+
+    /** Whether anything was written. TLS writes nothing before the client's hello is whole. */
+    boolean isAnswered() {
+        return isAnswered;
+    }
+
     /** Whether a read gives bytes that no selector reports. */
     boolean hasRemaining() {
         return first.hasRemaining();
@@ -88,11 +109,15 @@ final class FirstBytes implements ByteChannel {
             target.put(first.get());
             count++;
         }
+        if (!first.hasRemaining()) {
+            first = ByteBuffer.allocate(0); // The connection would hold the hello's buffer for life.
+        }
         return count;
     }
 
     @Override
     public int write(final ByteBuffer source) throws IOException {
+        isAnswered = true;
         return socket.write(source);
     }
 

@@ -51,6 +51,12 @@ final class TlsGate implements AutoCloseable {
     /** How long a handshake may keep a place for which another one waits. All places take seconds to compute. */
     private static final long PLACE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * The same while the client's hello is not whole. A client sends that at once, so the time counts from its first bytes.
+     * One packet that is sent again fits in.
+     */
+    private static final long HELLO_NS = TimeUnit.MILLISECONDS.toNanos(300);
+
     private static final class Guest {
         private final SocketChannel socket;
         private final PeerConnection dialed;
@@ -58,6 +64,7 @@ final class TlsGate implements AutoCloseable {
         private TlsStream tls;
         private SelectionKey key;
         private long deadlineNs;
+        private long heardNs;
         private long begunNs;
         private boolean hasLeft;
 
@@ -65,6 +72,11 @@ final class TlsGate implements AutoCloseable {
             this.socket = socket;
             this.dialed = dialed;
             this.first = dialed == null ? new FirstBytes(socket) : null;
+        }
+
+        /** From when on it must give its place to one who waits. */
+        long placeEndNs() {
+            return first.isAnswered() ? begunNs + PLACE_NS : heardNs + HELLO_NS;
         }
     }
 
@@ -244,20 +256,48 @@ final class TlsGate implements AutoCloseable {
         if (queued.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        return shaking.size() < MOST_SHAKING ? 0 : shaking.peekFirst().begunNs + PLACE_NS - System.nanoTime();
+        return shaking.size() < MOST_SHAKING ? 0 : slowest().placeEndNs() - System.nanoTime();
+    }
+
+    /** The guest whose place ends first. */
+    private Guest slowest() {
+        Guest slowest = shaking.peekFirst();
+        for (final Guest guest : shaking) {
+            if (guest.placeEndNs() - slowest.placeEndNs() < 0) {
+                slowest = guest;
+            }
+        }
+        return slowest;
     }
 
     private void beginHandshakes() {
         for (int i = 0; i < BEGUN_PER_ROUND && untilPlaceNs() <= 0; i++) {
             if (shaking.size() == MOST_SHAKING) {
-                sendAway(shaking.peekFirst(), "too many TLS handshakes that do not end");
+                freePlace(slowest());
             }
-            final Guest guest = queued.pollFirst();
-            guest.begunNs = System.nanoTime();
-            guest.tls = TlsStream.server(guest.first, context, isForMembers);
-            shaking.addLast(guest);
-            goOn(guest);
+            if (shaking.size() < MOST_SHAKING) {
+                begin(queued.pollFirst());
+            }
         }
+    }
+
+    private void freePlace(final Guest guest) {
+        goOn(guest); // Its bytes may have come while the gate computed for others.
+        if (System.nanoTime() - guest.placeEndNs() >= 0) {
+            sendAway(guest, "too many TLS handshakes that do not end");
+        }
+    }
+
+    private void begin(final Guest guest) {
+        // Clients give up in a long queue, and come again. Handshakes for those that have gone would keep it long.
+        if (guest.first.hasHungUp()) {
+            sendAway(guest, null);
+            return;
+        }
+        guest.begunNs = System.nanoTime();
+        guest.tls = TlsStream.server(guest.first, context, isForMembers);
+        shaking.addLast(guest);
+        goOn(guest);
     }
 
     private void goOn(final SelectionKey key) {
@@ -289,6 +329,7 @@ final class TlsGate implements AutoCloseable {
                 return refusesPlain ? refusePlain(guest) : Wire.plain(guest.first);
             }
             if (language == FirstBytes.Language.TLS) {
+                guest.heardNs = System.nanoTime();
                 guest.key.interestOps(0);
                 queued.addLast(guest);
                 if (!isForMembers) {

@@ -13,6 +13,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.quorumlog.certificates.TestCertificates;
+import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.session.Users;
 import io.quorumlog.tls.TlsFiles;
@@ -62,7 +63,8 @@ final class TlsIT {
     private static final List<String> REDIS_CLI = List.of("redis-cli");
     private static final int CROWD = 200;
     private static final int TIMES = 3;
-    private static final int STALLED = 500;
+    private static final int STALLED = 1_000;
+
     private static final int STUCK = 1_000;
 
     /** The tests themselves come by plain TCP, as somebody who may do all. */
@@ -399,7 +401,7 @@ final class TlsIT {
     /** Comes last, for it uses up the lines that a node logs of refused clients. */
     @Order(Integer.MAX_VALUE)
     @Test
-    void handshakesThatNeverEndDoNotFillTheHeap() throws IOException {
+    void handshakesThatNeverEndNeitherFillTheHeapNorKeepAClientOut() throws IOException {
         final List<Socket> stalled = new ArrayList<>();
         try {
             for (int i = 0; i < STALLED; i++) {
@@ -407,7 +409,9 @@ final class TlsIT {
                 stalled.add(socket);
                 socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1}); // the beginning of a record
             }
-            assertEquals("+PONG\r\n", answerToPing(socketsAs(user)));
+            try (QuorumLogClient client = javaClient().build()) {
+                assertEquals(lastIndex(), client.last());
+            }
             final int left = clientConnections();
             assertTrue(left < 300, left + " connections");
         } finally {
@@ -436,6 +440,13 @@ final class TlsIT {
         } finally {
             CloseHelper.closeAll(stuck);
         }
+    }
+
+    private QuorumLogClient.Builder javaClient() {
+        return QuorumLogClient.builder()
+                .servers(CLUSTER.clientAddress(leader))
+                .tlsCa(certificates.ca())
+                .tlsCertificate(user.cert(), user.key());
     }
 
     private int clientConnections() {
