@@ -100,7 +100,9 @@ final class TlsGate implements AutoCloseable {
     private final ArrayDeque<Guest> shaking = new ArrayDeque<>();
 
     private List<Passed> leaving = new ArrayList<>();
-    private volatile int guests;
+    /** The loop's own count. One by the gate's thread would lag behind while that computes. */
+    private int guests;
+
     private volatile boolean isClosed;
 
     private TlsGate(
@@ -158,6 +160,7 @@ final class TlsGate implements AutoCloseable {
 
     /** Somebody has connected. */
     void accepted(final SocketChannel socket) {
+        guests++;
         arriving.add(new Guest(socket, null));
         selector.wakeup();
     }
@@ -170,10 +173,14 @@ final class TlsGate implements AutoCloseable {
 
     /** The next connection that leaves; null if there is none now. */
     Passed next() {
-        return passed.poll();
+        final Passed next = passed.poll();
+        if (next != null && next.dialed() == null) {
+            guests--;
+        }
+        return next;
     }
 
-    /** Connections that wait here. */
+    /** Connections that were {@link #accepted}, and that {@link #next} has not given back. */
     int guests() {
         return guests;
     }
@@ -199,7 +206,6 @@ final class TlsGate implements AutoCloseable {
                 sendLateAway();
                 beginHandshakes();
                 letPass();
-                guests = selector.keys().size();
             }
         } catch (final IOException e) {
             // Nobody could connect any more.

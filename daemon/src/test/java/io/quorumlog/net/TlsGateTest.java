@@ -2,6 +2,7 @@ package io.quorumlog.net;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.quorumlog.tls.TlsContext;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +81,19 @@ final class TlsGateTest {
 
     private static String address(final Socket guest) {
         return Sockets.describe(guest.getLocalSocketAddress());
+    }
+
+    /** The loop accepts by this count, also while the gate's thread is busy. */
+    @Test
+    void guestCountsFromItsArrivalUntilTheLoopTakesIt() throws IOException {
+        guest("PING\r\n".getBytes(StandardCharsets.US_ASCII));
+        guest(new byte[0]);
+        assertEquals(2, gate.guests());
+
+        gate.start();
+
+        assertNotNull(awaitNext().wire());
+        assertEquals(1, gate.guests());
     }
 
     @Test
