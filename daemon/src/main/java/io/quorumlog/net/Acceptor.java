@@ -23,6 +23,7 @@ final class Acceptor implements Ready {
     private final ServerSocketChannel server;
     private final Consumer<SocketChannel> accepted;
     private final Supplier<String> lack;
+    private final Runnable makeRoom;
     private final int acceptsPerTurn;
     private final SelectionKey key;
     private final LogThrottle throttle = new LogThrottle(1, TimeUnit.MINUTES.toNanos(1));
@@ -33,6 +34,7 @@ final class Acceptor implements Ready {
      * @param purpose "client" or "peer", for the log
      * @param acceptsPerTurn the limit, so that a flood of connections does not hold up those that are there
      * @param lack says what is lacking for one more connection; null if nothing is
+     * @param makeRoom runs before each pause in which a connection waits for what is lacking
      */
     Acceptor(
             final String purpose,
@@ -40,13 +42,15 @@ final class Acceptor implements Ready {
             final Selector selector,
             final Consumer<SocketChannel> accepted,
             final int acceptsPerTurn,
-            final Supplier<String> lack)
+            final Supplier<String> lack,
+            final Runnable makeRoom)
             throws IOException {
         this.purpose = purpose;
         this.server = server;
         this.accepted = accepted;
         this.acceptsPerTurn = acceptsPerTurn;
         this.lack = lack;
+        this.makeRoom = makeRoom;
         this.key = server.register(selector, SelectionKey.OP_ACCEPT, this);
     }
 
@@ -58,7 +62,11 @@ final class Acceptor implements Ready {
         for (int i = 0; i < acceptsPerTurn; i++) {
             final String lacking = lack.get();
             if (lacking != null) {
-                pause(nowNs, lacking);
+                // Only in the first round is it certain that somebody waits. Else the next turn tells.
+                if (i == 0) {
+                    makeRoom.run();
+                    pause(nowNs, lacking);
+                }
                 return;
             }
             final SocketChannel channel;

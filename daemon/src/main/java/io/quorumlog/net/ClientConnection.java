@@ -28,6 +28,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class ClientConnection extends Connection implements ReplyOutput {
     private final ClientConnections clients;
+    private final long begunNs;
     private ClientSession session;
 
     /** What the session has not consumed; null if there is nothing. */
@@ -74,6 +75,7 @@ final class ClientConnection extends Connection implements ReplyOutput {
                 writes);
         this.clients = clients;
         this.heapShare = clients.heap().open(wire.isEncrypted());
+        this.begunNs = clients.nowNs();
         this.lastMovedNs = clients.nowNs();
     }
 
@@ -380,6 +382,11 @@ final class ClientConnection extends Connection implements ReplyOutput {
     /** When bytes last came, or left while more were waiting. */
     long lastMovedNs() {
         return lastMovedNs;
+    }
+
+    /** Whether the client must log in, has had the time, and has not. */
+    boolean staysStranger(final long nowNs) {
+        return session.isStranger() && nowNs - begunNs >= NetLimits.NEWCOMER_NS;
     }
 
     boolean holdsFrom(final BufferPool pool) {

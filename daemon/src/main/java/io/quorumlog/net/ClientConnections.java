@@ -321,6 +321,24 @@ final class ClientConnections {
         }
     }
 
+    /**
+     * Makes room for new clients, at the cost of those who don't log in.
+     *
+     * @return how many were closed
+     */
+    int closeStrangers(final int most) {
+        int closed = 0;
+        for (int i = count - 1; i >= 0 && closed < most; i--) {
+            final ClientConnection connection = all[i];
+            if (connection.staysStranger(nowNs)) {
+                logForeign(connection, "has not logged in, and new clients wait for room");
+                connection.close();
+                closed++;
+            }
+        }
+        return closed;
+    }
+
     /** Closes connections until their records of TLS fit into the heap. The one that has stood still longest goes first. */
     void relieveHeap() {
         while (heap.isOverfull()) {

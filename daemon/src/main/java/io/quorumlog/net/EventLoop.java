@@ -99,15 +99,23 @@ public final class EventLoop implements AutoCloseable {
         this.clients = new ClientConnections(selector, writes, memory, vanished, nanoClock);
         this.clientGate =
                 settings.tls().clients() == TlsUse.OFF ? null : TlsGate.forClients(settings.tls(), this::wakeUp);
-        this.peerAcceptor =
-                new Acceptor("peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> null);
+        this.peerAcceptor = new Acceptor(
+                "peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> null, () -> {});
         this.clientAcceptor = new Acceptor(
                 "client",
                 ports.clients(),
                 selector,
                 clientGate == null ? clients::onAccepted : clientGate::accepted,
                 NetLimits.ACCEPTS_PER_TURN,
-                () -> lackForClient(descriptors));
+                () -> lackForClient(descriptors),
+                this::makeRoomForClients);
+    }
+
+    private void makeRoomForClients() {
+        final int closed = clients.closeStrangers(NetLimits.ACCEPTS_PER_TURN);
+        if (clientGate != null) {
+            clientGate.closeSilent(NetLimits.ACCEPTS_PER_TURN - closed);
+        }
     }
 
     private String lackForClient(final NetDescriptors descriptors) {

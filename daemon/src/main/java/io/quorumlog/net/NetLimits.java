@@ -12,6 +12,12 @@ final class NetLimits {
     /** Clients accepted in one turn, so that a flood of them does not hold up those that are there. */
     static final int ACCEPTS_PER_TURN = 64;
 
+    /**
+     * How long a client has for its first bytes, and for its login, while new ones wait for room. It is less than a call of
+     * the Java client waits.
+     */
+    static final long NEWCOMER_NS = TimeUnit.SECONDS.toNanos(3);
+
     /** How long nothing is accepted after accepting failed (no descriptors left): long enough not to be spinning. */
     static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

@@ -11,10 +11,13 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import org.agrona.LangUtil;
 
@@ -64,6 +67,7 @@ final class TlsGate implements AutoCloseable {
         private TlsStream tls;
         private SelectionKey key;
         private long deadlineNs;
+        private long arrivedNs;
         private long heardNs;
         private long begunNs;
         private boolean hasLeft;
@@ -92,6 +96,12 @@ final class TlsGate implements AutoCloseable {
     private final Queue<Passed> passed = new ConcurrentLinkedQueue<>();
     /** Guests whose time is limited. All are given the same time, so the first is the first to be late. */
     private final ArrayDeque<Guest> hurried = new ArrayDeque<>();
+
+    /** Clients who have not shown what they speak, the oldest first. */
+    private final Set<Guest> silent = new LinkedHashSet<>();
+
+    /** How many of {@link #silent} the loop wants closed. */
+    private final AtomicInteger unwanted = new AtomicInteger();
 
     /** Accepted guests who speak TLS and wait for a place, the oldest first. */
     private final ArrayDeque<Guest> queued = new ArrayDeque<>();
@@ -126,7 +136,8 @@ final class TlsGate implements AutoCloseable {
     }
 
     /**
-     * The client port's gate. A client may be silent for any time before its first byte, as at a plain port.
+     * The client port's gate. A client may be silent before its first byte for as long as there is room: see
+     * {@link #closeSilent}.
      *
      * @param wakeLoop lets the loop ask {@link #next}
      */
@@ -185,6 +196,12 @@ final class TlsGate implements AutoCloseable {
         return guests;
     }
 
+    /** Has at most so many clients closed that have been silent for {@link NetLimits#NEWCOMER_NS}, the oldest first. */
+    void closeSilent(final int most) {
+        unwanted.set(most);
+        selector.wakeup();
+    }
+
     /** Ends all connections that wait here. */
     @Override
     public void close() {
@@ -204,6 +221,7 @@ final class TlsGate implements AutoCloseable {
                 }
                 receive();
                 sendLateAway();
+                sendSilentAway();
                 beginHandshakes();
                 letPass();
             }
@@ -217,7 +235,7 @@ final class TlsGate implements AutoCloseable {
     }
 
     private long waitMs() {
-        if (!arriving.isEmpty()) {
+        if (!arriving.isEmpty() || unwanted.get() > 0) {
             return 1; // The wake-up for it was used up by the selector's last call.
         }
         if (hurried.isEmpty()) {
@@ -236,6 +254,9 @@ final class TlsGate implements AutoCloseable {
             }
             if (isForMembers) {
                 hurry(guest);
+            } else {
+                guest.arrivedNs = System.nanoTime();
+                silent.add(guest);
             }
             goOn(guest);
         }
@@ -254,6 +275,16 @@ final class TlsGate implements AutoCloseable {
             final long ms = TimeUnit.NANOSECONDS.toMillis(patienceNs);
             final Guest late = hurried.peekFirst();
             sendAway(late, (late.tls == null ? "no handshake within " : "no TLS handshake within ") + ms + " ms");
+        }
+    }
+
+    private void sendSilentAway() {
+        for (int left = unwanted.getAndSet(0); left > 0 && !silent.isEmpty(); left--) {
+            final Guest oldest = silent.iterator().next();
+            if (System.nanoTime() - oldest.arrivedNs < NetLimits.NEWCOMER_NS) {
+                return;
+            }
+            sendAway(oldest, "has sent nothing, and new clients wait for room");
         }
     }
 
@@ -335,6 +366,7 @@ final class TlsGate implements AutoCloseable {
                 return refusesPlain ? refusePlain(guest) : Wire.plain(guest.first);
             }
             if (language == FirstBytes.Language.TLS) {
+                silent.remove(guest);
                 guest.heardNs = System.nanoTime();
                 guest.key.interestOps(0);
                 queued.addLast(guest);
@@ -384,6 +416,7 @@ final class TlsGate implements AutoCloseable {
 
     private void leave(final Guest guest, final Wire wire, final String address, final String failure) {
         guest.hasLeft = true;
+        silent.remove(guest);
         hurried.remove(guest);
         (guest.tls == null ? queued : shaking).remove(guest);
         guest.key.cancel();

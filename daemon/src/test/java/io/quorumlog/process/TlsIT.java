@@ -24,6 +24,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,6 +65,8 @@ final class TlsIT {
     private static final int CROWD = 200;
     private static final int TIMES = 3;
     private static final int STALLED = 1_000;
+    /** More than the heap has room for. */
+    private static final int SILENT = 3_500;
 
     private static final int STUCK = 1_000;
 
@@ -440,6 +443,31 @@ final class TlsIT {
         } finally {
             CloseHelper.closeAll(stuck);
         }
+    }
+
+    @Order(Integer.MAX_VALUE)
+    @Test
+    void thoseWhoAreSilentOrNeverLogInMakeRoomForANewClient() throws IOException {
+        final List<Socket> silent = new ArrayList<>();
+        try (RespClient known = CLUSTER.client(leader);
+                RespClient stranger = new RespClient(CLUSTER.clientPort(leader));
+                QuorumLogClient client =
+                        javaClient().timeout(Duration.ofSeconds(30)).build()) {
+            assertEquals(new RespClient.Failure(NOAUTH), stranger.call("PING"));
+            for (int i = 0; i < SILENT; i++) {
+                silent.add(new Socket("127.0.0.1", CLUSTER.clientPort(leader)));
+            }
+
+            final long last = client.last();
+
+            assertEquals(last, known.call("LAST"));
+            assertTrue(stranger.isClosedByPeer());
+            assertEquals(-1, silent.get(0).getInputStream().read());
+            assertEquals("-NOAUTH", answerToPing(silent.get(SILENT / 2)), "no more go than need to");
+        } finally {
+            CloseHelper.closeAll(silent);
+        }
+        untilTrue("the node to count them no more", () -> clientConnections() < 10);
     }
 
     private QuorumLogClient.Builder javaClient() {
