@@ -2,6 +2,7 @@ package io.quorumlog.process;
 
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,12 +16,17 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.processes.FreePorts;
 import io.quorumlog.session.Users;
 import io.quorumlog.tls.TlsFiles;
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +76,17 @@ final class TlsIT {
 
     private static final int STUCK = 1_000;
 
+    private static final int FIRST_HTTP_PORT = FreePorts.nextRun(3);
+
     /** The tests themselves come by plain TCP, as somebody who may do all. */
     private static final ProcessCluster CLUSTER = new ProcessCluster(3) {
+        @Override
+        public List<String> arguments(final int id) {
+            final List<String> arguments = super.arguments(id);
+            arguments.addAll(List.of("--http", Integer.toString(FIRST_HTTP_PORT + id - 1)));
+            return arguments;
+        }
+
         @Override
         public RespClient client(final int id) {
             final RespClient client = super.client(id);
@@ -215,6 +230,42 @@ final class TlsIT {
         assertTrue(output.get(1).matches(":\\d+"), output::toString);
     }
 
+    // The text client and the console.
+
+    /** Starts {@code scripts/client} by TLS, as the user who has a password. */
+    private static ClientProcess ownClient(final String... words) {
+        final List<String> arguments = new ArrayList<>(List.of(
+                "--servers", CLUSTER.servers(), "--tls-ca", certificates.ca().toString(), "--user", "app"));
+        Collections.addAll(arguments, words);
+        final ProcessBuilder builder = Version.TODAY.script("client", arguments);
+        builder.environment().put("QUORUMLOG_PASSWORD", PASSWORD);
+        return new ClientProcess(words[0], builder, CLUSTER.directory().resolve(words[0] + ".out"));
+    }
+
+    @Test
+    void consoleShowsWhatTheTextClientAppendsToWhoHasItsKey() throws Exception {
+        final int port = FreePorts.nextRun(1);
+        try (ClientProcess console = ownClient("web", "--port", Integer.toString(port));
+                ClientProcess text = ownClient("append", "by the text client")) {
+            final String path = "/entries/" + text.awaitLine(1) + "/payload";
+            text.end();
+            final String key = console.awaitLine(1).replaceAll(".*#(\\w+).*", "$1");
+
+            assertEquals("by the text client", get(port, path, key).body());
+            assertEquals(403, get(port, path, "").statusCode());
+        }
+    }
+
+    private static HttpResponse<String> get(final int port, final String path, final String consoleKey)
+            throws Exception {
+        final HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("X-Quorumlog-Key", consoleKey)
+                .timeout(ProcessCluster.PATIENCE)
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
     // Libraries.
 
     @Test
@@ -303,6 +354,22 @@ final class TlsIT {
         assertEquals(expected, plain);
         assertEquals(expected, byTls.subList(0, lines.length));
         assertEquals(last, lastIndex());
+    }
+
+    @Test
+    void strangerGetsFiguresAndHealthAtHttpAndNoEntry() throws Exception {
+        final long index = CLUSTER.append("confidential");
+        final int port = FIRST_HTTP_PORT + leader - 1;
+
+        for (final String path : List.of("/metrics", "/health/live", "/health/ready")) {
+            final HttpResponse<String> reply = get(port, path, "");
+            assertEquals(200, reply.statusCode(), path);
+            assertFalse(reply.body().contains("confidential"), path);
+        }
+        assertTrue(get(port, "/metrics", "").body().contains("\nquorumlog_commit_index"));
+        for (final String path : List.of("/entries", "/entries/" + index + "/payload")) {
+            assertEquals(404, get(port, path, "").statusCode(), path);
+        }
     }
 
     private Object lastIndex() {
