@@ -3,6 +3,7 @@ package io.quorumlog.tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.SelectionKey;
 import java.security.cert.X509Certificate;
@@ -203,6 +204,10 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
         final long before = remaining(sources, offset, length);
         try {
             tls.write(sources, offset, length);
+            if (remaining(sources, offset, length) > 0) {
+                // The other end has closed TLS both ways. The library then takes nothing, as if the socket were full.
+                throw new ClosedChannelException();
+            }
             hasUnwritten = false;
             mayHoldBytes |= isReadHeldUp;
             isReadHeldUp = false;

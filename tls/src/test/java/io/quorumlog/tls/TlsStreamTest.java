@@ -10,11 +10,16 @@ import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.seeds.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +138,30 @@ final class TlsStreamTest {
         }
 
         assertEquals(0, ends[0].bufferBytes());
+    }
+
+    /** A write that took nothing would be tried again for ever, because a socket that has ended is always ready. */
+    @Test
+    void writeFailsOnceTheOtherEndHasClosedBothWays() throws Exception {
+        try (ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                SSLSocket client = (SSLSocket) user.current()
+                        .getSocketFactory()
+                        .createSocket("127.0.0.1", port.socket().getLocalPort());
+                SocketChannel socket = port.accept()) {
+            client.setEnabledProtocols(new String[] {"TLSv1.2"}); // which knows no half-closed connection
+            final FutureTask<Void> visit = new FutureTask<>(() -> {
+                try (client) {
+                    client.startHandshake();
+                }
+                return null;
+            });
+            new Thread(visit).start();
+            final TlsStream server = TlsStream.server(socket, node, false);
+            assertEquals(-1, server.read(ByteBuffer.allocate(1)));
+            visit.get();
+
+            assertThrows(IOException.class, () -> server.write(ByteBuffer.allocate(1)));
+        }
     }
 
     @Test
