@@ -121,6 +121,11 @@ public final class LogSurvey {
         return identity;
     }
 
+    /** The committed level of the log. */
+    public int level() {
+        return (int) state.level().value();
+    }
+
     /** Version of the newest file's format. */
     public int format() {
         return format;

@@ -89,6 +89,9 @@ public interface RecordStream {
      */
     void noteFlushed(long position);
 
+    /** Says that the record just appended, at this position, is a hard state. Copy detection refers to it. */
+    default void noteHardState(final long position) {}
+
     /**
      * Says that nobody reads the files before this one any more. They are deleted when it suits, oldest first, and a
      * crash may bring any of them back.

@@ -163,9 +163,18 @@ final class RecordWriter {
 
     /** As {@link ReplicaLog#lastMark()}. */
     void lastMark() {
+        if (isMarkDue()) {
+            markIfRoom();
+        }
+    }
+
+    /** Writes a mark, unless that needs a new file. */
+    void markIfRoom() {
         final int fileIndexLength = FileIndexRecord.length(entries.newestSlots().size(), runsInFile, nonClientsInFile);
-        if (isMarkDue() && !closed && stream.fits(HardStateRecord.LENGTH, fileIndexLength)) {
+        if (!closed && stream.fits(HardStateRecord.LENGTH, fileIndexLength)) {
+            final boolean isFlushed = evidence.isEverythingFlushed();
             mark();
+            unmarked = !isFlushed; // This mark is no evidence for records that are not flushed yet.
         }
     }
 
@@ -190,6 +199,7 @@ final class RecordWriter {
                 0,
                 ownRecord,
                 HardStateRecord.LENGTH - LogRecord.HEADER_LENGTH);
+        stream.noteHardState(lastPosition);
         onEvidenceWritten(flushedBefore);
     }
 

@@ -150,6 +150,11 @@ public final class RecoveredLog {
         return state.hasLostEntries();
     }
 
+    /** The committed level of the log. Must not be called once a log continues from this. */
+    public int level() {
+        return (int) state.level().value();
+    }
+
     /** Hands over the state. Can be called once. */
     LogState takeState() {
         if (state == null) {

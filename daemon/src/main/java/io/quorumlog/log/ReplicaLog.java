@@ -133,6 +133,11 @@ public final class ReplicaLog implements RaftLog {
         writer.lastMark();
     }
 
+    /** Writes a mark after all records so far, unless that needs a new file. */
+    public void markIfRoom() {
+        writer.markIfRoom();
+    }
+
     /** Notes that entries up to this index are committed. Later hard states record it as their watermark. */
     public void onCommit(final long commitIndex) {
         Invariant.check(

@@ -379,6 +379,7 @@ final class Node {
             final OpenedLog opened, final NodeIdentity identity, final EventLoop events, final TraceFile trace) {
         try {
             final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), identity);
+            log.markIfRoom(); // No earlier backup has this record, and BIRTH will refer to it.
             final String repaired = opened.finishStart();
             if (repaired != null) {
                 LOG.warn(repaired);
@@ -499,6 +500,7 @@ final class Node {
     }
 
     private void finish(final Replica replica, final FlushThread flushThread, final ReplicaLog log) {
+        log.markIfRoom(); // BIRTH will refer to it.
         if (!flushThread.stop(replica.lastRecordSeq(), LAST_FLUSH_NS)) {
             LOG.warn("stop node={}: the last flush did not end in time", config.nodeId());
         } else {

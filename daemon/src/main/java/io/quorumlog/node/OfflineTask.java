@@ -7,7 +7,6 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.Salvage;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.store.OfflineDirectory;
-import io.quorumlog.store.Origin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -81,11 +80,9 @@ sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, Trust
             }
         }
 
-        private static String blank(final LogSurvey survey, final Origin origin, final boolean isUnderRepair) {
+        private static String blank(final LogSurvey survey, final boolean isCopy, final boolean isUnderRepair) {
             if (survey.isCopy()
-                    || origin == Origin.COPY
-                            && !survey.isBlank()
-                            && survey.identity().memberIds().length > 1) {
+                    || isCopy && !survey.isBlank() && survey.identity().memberIds().length > 1) {
                 return "yes, it is a copy, and may lack what the member has acknowledged since";
             }
             return isUnderRepair || survey.hasLostEntries() ? "yes, it lost entries" : survey.isBlank() ? "yes" : "no";
@@ -108,10 +105,10 @@ sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, Trust
                             .mapToObj(Integer::toString)
                             .collect(Collectors.joining(", ")));
             line(output, "cluster", clusterId == null ? "not known yet" : clusterId);
-            if (directory.origin() == Origin.COPY) {
+            if (directory.isCopy(survey)) {
                 line(output, "copy", "yes, on which no node has run yet");
             }
-            line(output, "blank", blank(survey, directory.origin(), isUnderRepair));
+            line(output, "blank", blank(survey, directory.isCopy(survey), isUnderRepair));
             line(output, "term", Long.toString(survey.term()));
             line(output, "voted for", survey.votedFor() == 0 ? "none" : Integer.toString(survey.votedFor()));
             line(output, "committed", "up to " + survey.commitIndex() + " at least");

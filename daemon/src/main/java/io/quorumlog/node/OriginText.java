@@ -16,7 +16,7 @@ final class OriginText {
         }
         return switch (opened.origin()) {
             case ITS_OWN -> null;
-            case COPY ->
+            case COPY, MIXED ->
                 members > 1 ? null : "data-dir is a copy; it is believed, for a cluster of one has no other member";
             case NOT_NOTED ->
                 "data-dir had no file BIRTH, by which a copy is known: it is believed, and has that file from now on";

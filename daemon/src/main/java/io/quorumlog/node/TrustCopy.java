@@ -9,7 +9,6 @@ import io.quorumlog.log.StorageException;
 import io.quorumlog.store.LogDirectory;
 import io.quorumlog.store.OfflineDirectory;
 import io.quorumlog.store.OpenedLog;
-import io.quorumlog.store.Origin;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -67,7 +66,7 @@ record TrustCopy(Path dataDir) implements OfflineTask {
                 throw new StorageException("data directory " + dataDir
                         + ": no leader had ever brought this member up to date, so it can't be trusted");
             }
-            return survey.isCopy() || directory.origin() == Origin.COPY ? survey.identity() : null;
+            return survey.isCopy() || directory.isCopy(survey) ? survey.identity() : null;
         }
     }
 }

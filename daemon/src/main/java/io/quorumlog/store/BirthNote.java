@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,10 @@ import java.util.regex.Pattern;
  * <p>A copy that is put back over the directory leaves the note's file as it is, and changes only the text. So the note
  * is made anew now and then, each time as a new file. Then the text in an older copy is that of another birth.
  *
+ * <p>A restore may also skip the note: rsync does, because its size and modification time rarely change. So the note holds
+ * a {@link LogAnchor}, and the creation time of the log file in which the anchor lies. A restored log lacks the anchor
+ * if it was written in place, and has a new creation time if it was renamed into place.
+ *
  * <p>Where no birth is known, Java gives the time of the last change instead, or 1970. So that time is set to a fixed
  * one, by which both can be told from a birth.
  *
@@ -44,14 +49,15 @@ final class BirthNote {
     /** Time of the last change of each note. File systems hold whole seconds, and years from 1980 on. */
     private static final Instant CHANGED = Instant.ofEpochSecond(TimeUnit.DAYS.toSeconds(10_957)); // 2000-01-01
 
-    /** Longest time between two notes while a node runs. */
-    static final long SPACING_NS = TimeUnit.MINUTES.toNanos(50);
+    /** Longest time between two notes while the log grows. */
+    static final long SPACING_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String UNKNOWN = "unknown";
     private static final Pattern TEXT =
             Pattern.compile("(?:" + UNKNOWN + "|(\\d{1,12})\\.(\\d{9}))\n.*", Pattern.DOTALL);
+    private static final Pattern FILE_CREATED = Pattern.compile("(?m)^file (\\d{1,12})\\.(\\d{9})$");
     private static final String EXPLANATION =
-            "The time above, in seconds since 1970, is when this file was born. If it was not, the directory is a copy.\n";
+            "This file records its own creation time and a record of the log. If either differs, the directory is a copy.\n";
     private static final int MAX_BYTES = 1024;
     private static final int NANOS_PER_SECOND = 1_000_000_000;
 
@@ -59,7 +65,7 @@ final class BirthNote {
     private final Path path;
     private final Births births;
     private final LongSupplier nanoTime;
-    private int madeForFile;
+    private long madeFor = RecordStream.NONE; // position of the anchor
     private long madeNs;
     private Thread aside; // makes the note anew, or has done so; null before the first one
 
@@ -91,21 +97,46 @@ final class BirthNote {
      */
     Origin origin() {
         try (InputStream file = Files.newInputStream(path)) {
-            final Matcher text = TEXT.matcher(new String(file.readNBytes(MAX_BYTES), US_ASCII));
+            final String content = new String(file.readNBytes(MAX_BYTES), US_ASCII);
+            final Matcher text = TEXT.matcher(content);
             if (!text.matches()) {
                 return Origin.COPY; // One that was broken off: a node never leaves half a note.
             }
             final Instant found = birth(path);
-            if (text.group(1) == null || found == null) {
-                return Origin.BIRTH_UNKNOWN;
+            final boolean isBirthKnown = text.group(1) != null && found != null;
+            final LogAnchor anchor = LogAnchor.parse(content);
+            if (isBirthKnown && (!isSame(instant(text), found) || isLogFileReplaced(anchor, content))) {
+                return Origin.COPY;
             }
-            final Instant noted = Instant.ofEpochSecond(Long.parseLong(text.group(1)), Integer.parseInt(text.group(2)));
-            return isSame(noted, found) ? Origin.ITS_OWN : Origin.COPY;
+            if (anchor != null && !anchor.isReachedBy(new ChronicleFiles(directory))) {
+                return Origin.MIXED;
+            }
+            return isBirthKnown ? Origin.ITS_OWN : Origin.BIRTH_UNKNOWN;
         } catch (final NoSuchFileException e) {
             return Origin.NOT_NOTED;
         } catch (final IOException e) {
             throw failed("read", e);
         }
+    }
+
+    private boolean isLogFileReplaced(final LogAnchor anchor, final String content) throws IOException {
+        final Matcher created = FILE_CREATED.matcher(content);
+        return anchor != null
+                && created.find()
+                && Files.exists(logFile(anchor))
+                && !isSame(instant(created), births.of(logFile(anchor)));
+    }
+
+    private Path logFile(final LogAnchor anchor) {
+        return directory.resolve(FileCycle.fileName(anchor.file()));
+    }
+
+    private static Instant instant(final Matcher time) {
+        return Instant.ofEpochSecond(Long.parseLong(time.group(1)), Integer.parseInt(time.group(2)));
+    }
+
+    private static String text(final Instant time) {
+        return String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano());
     }
 
     /** When a file was born whose last change has been set to {@link #CHANGED}; null if that is not known. */
@@ -129,22 +160,24 @@ final class BirthNote {
     /**
      * Makes the note anew. A crash leaves either the old one or the new one.
      *
-     * @param currentFile number of the log's newest file
+     * @param hardState position of a flushed hard-state record; {@link RecordStream#NONE} if there is none
      * @throws StorageException if that can't be done; the old note is still there, and as true as it was
      */
-    void make(final int currentFile) {
-        madeForFile = currentFile;
+    void make(final long hardState) {
+        madeFor = hardState;
         madeNs = nanoTime.getAsLong();
-        make();
+        write(hardState);
     }
 
-    private void make() {
+    private void write(final long hardState) {
+        final LogAnchor anchor =
+                hardState == RecordStream.NONE ? null : LogAnchor.at(new ChronicleFiles(directory), hardState);
         try {
-            final Instant birth = write(true);
+            final Instant birth = write(true, anchor);
             final Instant found = birth == null ? null : birth(path);
             if (birth != null && (found == null || !isSame(birth, found))) {
                 // Windows gives a file the birth of the one that it replaces. Such births say nothing.
-                write(false);
+                write(false, anchor);
             }
         } catch (final IOException e) {
             throw failed("made", e);
@@ -153,17 +186,17 @@ final class BirthNote {
     }
 
     /** @return the birth that the note now names; null if it names none */
-    private Instant write(final boolean isBirthTold) throws IOException {
+    private Instant write(final boolean isBirthTold, final LogAnchor anchor) throws IOException {
         final Path unfinished = directory.resolve(UNFINISHED_NAME);
         Files.deleteIfExists(unfinished); // To write into an old file would keep that one's birth.
         final Instant birth;
         try (FileChannel channel = FileChannel.open(unfinished, CREATE, TRUNCATE_EXISTING, WRITE)) {
             setChanged(unfinished);
             birth = isBirthTold ? birth(unfinished) : null;
-            final String time = birth == null
-                    ? UNKNOWN
-                    : String.format(Locale.ROOT, "%d.%09d", birth.getEpochSecond(), birth.getNano());
-            final ByteBuffer text = ByteBuffer.wrap((time + "\n" + EXPLANATION).getBytes(US_ASCII));
+            final String content = (birth == null ? UNKNOWN : text(birth)) + "\n"
+                    + (anchor == null ? "" : anchor.line())
+                    + (anchor == null || birth == null ? "" : "file " + text(births.of(logFile(anchor))) + "\n");
+            final ByteBuffer text = ByteBuffer.wrap((content + EXPLANATION).getBytes(US_ASCII));
             while (text.hasRemaining()) {
                 channel.write(text);
             }
@@ -179,11 +212,13 @@ final class BirthNote {
     }
 
     /**
-     * Whether a running node is to make the note anew: the log has begun another file, or it is time. Not while that is
-     * under way.
+     * Whether a running node is to make the note anew: the log has begun another file, or has grown and it is
+     * time. Not while a renewal is in progress.
      */
-    boolean isDue(final int currentFile) {
-        return (currentFile != madeForFile || nanoTime.getAsLong() - madeNs >= SPACING_NS)
+    boolean isDue(final long hardState) {
+        return hardState > madeFor
+                && (RecordStream.file(hardState) != RecordStream.file(madeFor)
+                        || nanoTime.getAsLong() - madeNs >= SPACING_NS)
                 && (aside == null || !aside.isAlive());
     }
 
@@ -191,21 +226,21 @@ final class BirthNote {
      * Makes the note anew while a node runs. This happens on a thread of its own, because it needs flushes, which would
      * hold up those of the log.
      */
-    void renew(final int currentFile) {
-        madeForFile = currentFile;
+    void renew(final long hardState) {
+        madeFor = hardState;
         madeNs = nanoTime.getAsLong();
-        aside = new Thread(this::renew, "birth-note");
+        aside = new Thread(() -> renewIfOwn(hardState), "birth-note");
         aside.setDaemon(true);
         aside.start();
     }
 
     /** Makes the note anew when a node stops. */
-    void renewAtEnd() {
+    void renewAtEnd(final long hardState) {
         try {
             if (aside != null) {
                 aside.join();
             }
-            renew();
+            renewIfOwn(Math.max(hardState, madeFor));
         } catch (final InterruptedException nobodyInterrupts) {
             Thread.currentThread().interrupt();
         }
@@ -215,10 +250,10 @@ final class BirthNote {
      * Makes the note anew if the one in its place is this node's. If it is not, somebody has laid a copy over the
      * directory, which the next start has to know.
      */
-    private void renew() {
+    private void renewIfOwn(final long hardState) {
         try {
-            if (origin() != Origin.COPY) {
-                make();
+            if (!origin().isRestored()) {
+                write(hardState);
             }
         } catch (final StorageException oldNoteStays) {
             // The disk may be full. That is no reason to end a node, for the old note is true, too.

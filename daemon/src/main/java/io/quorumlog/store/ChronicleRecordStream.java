@@ -29,6 +29,7 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
     private final Path directory;
     private final LogSpace space;
     private final FlushedNote flushedNote;
+    private final DirectoryWatch watch;
     private final ClosedFiles closedFiles;
     private final FileImage image;
     private final UnsafeBuffer buffer;
@@ -37,6 +38,7 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
     private int currentFile;
     private long lastDocument; // where the current file's last document begins
     private long lastSeq;
+    private volatile long lastHardState = NONE;
 
     /**
      * Opens Chronicle on a directory that {@link LogDirectory} has put in order.
@@ -48,11 +50,13 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
             final Path directory,
             final LogSpace space,
             final FlushedNote flushedNote,
+            final DirectoryWatch watch,
             final int currentFile,
             final long end) {
         this.directory = directory;
         this.space = space;
         this.flushedNote = flushedNote;
+        this.watch = watch;
         this.currentFile = currentFile;
         closedFiles = new ClosedFiles(directory);
         image = new FileImage(directory);
@@ -100,6 +104,7 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
             throw new StorageException(fileName(currentFile) + ": Chronicle Queue would append at offset "
                     + documentOffset + ", but the records end at " + usedEnd);
         }
+        watch.watch(currentFile);
         image.begin(currentFile, usedEnd);
         lastDocument = StoreFormat.FIRST_DOCUMENT;
         space.onFileBegun(currentFile, documentOffset, oldEnd);
@@ -195,6 +200,7 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
         // The next file is there if isNextFileReady() was asked before. A new leader's first entry can't wait for that.
         space.requireNext();
         final long oldEnd = endFile();
+        watch.check(); // The closed file may hold entries that are not acknowledged yet.
         closedFiles.forget(currentFile);
         currentFile++;
         try {
@@ -290,8 +296,22 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
         flushedNote.flushed(position);
     }
 
+    @Override
+    public void noteHardState(final long position) {
+        lastHardState = position;
+    }
+
+    /** Position of the last hard state that this process has appended; {@link #NONE} before the first. Any thread. */
+    long lastHardState() {
+        return lastHardState;
+    }
+
     FlushedNote flushedNote() {
         return flushedNote;
+    }
+
+    DirectoryWatch watch() {
+        return watch;
     }
 
     LogSpace space() {
@@ -309,7 +329,7 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
         try {
             image.write();
         } finally {
-            CloseHelper.quietCloseAll(appender, queue, closedFiles, image, flushedNote);
+            CloseHelper.quietCloseAll(appender, queue, closedFiles, watch, image, flushedNote);
         }
     }
 }

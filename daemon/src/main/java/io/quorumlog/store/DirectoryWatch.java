@@ -2,69 +2,66 @@ package io.quorumlog.store;
 
 import io.quorumlog.log.StorageException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import org.agrona.CloseHelper;
 
 /**
- * Looks whether the data directory's path still leads to the directory that this node has locked. If somebody moves or
- * deletes the directory while the node runs, its open files go on taking entries that no later start would find.
- *
- * <p>Each flush looks whether there is a lock file, which takes a microsecond and leaves no garbage. Once a second it
- * is also compared with the one that was locked. One thread.
+ * Verifies that the next start would find the files that this node has open: the lock file and the current log file. If
+ * they are moved, deleted or replaced, the open files keep accepting entries that no later start can read. So this is
+ * checked before every acknowledgement. Thread-safe.
  */
 final class DirectoryWatch implements AutoCloseable {
-    private static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final Path directory;
-    private final Path lock;
-    private final LongSupplier nanoTime;
-    private final LibC.Name name;
-    private final Object key;
-    private long comparedNs;
+    private FileIdentity lock;
+    private FileIdentity logFile;
 
-    /** @throws StorageException if the path leads elsewhere already */
-    DirectoryWatch(final Path directory, final LongSupplier nanoTime) {
+    /** @param lockKey the lock file's {@linkplain FileIdentity#keyOf key} when it was locked */
+    DirectoryWatch(final Path directory, final Object lockKey) {
         this.directory = directory;
-        this.nanoTime = nanoTime;
-        lock = directory.resolve(LogDirectory.LOCK_NAME);
-        key = key();
-        name = LibC.Name.of(lock);
-        comparedNs = nanoTime.getAsLong();
-    }
-
-    /** @throws StorageException if the locked directory is not where it was */
-    void check() {
-        if (!name.exists() || dueInNs() == 0) {
-            compare();
+        try {
+            lock = new FileIdentity(directory.resolve(LogDirectory.LOCK_NAME), lockKey);
+        } catch (final IOException e) {
+            throw gone(LogDirectory.LOCK_NAME, e);
         }
     }
 
-    /** Likewise, but compares now. */
-    void compare() {
-        comparedNs = nanoTime.getAsLong();
-        if (key != null && !key.equals(key())) {
+    /** Watches a log file that has just been opened, in place of the previous one. */
+    synchronized void watch(final int file) {
+        final Path path = directory.resolve(FileCycle.fileName(file));
+        CloseHelper.close(logFile);
+        logFile = null;
+        try {
+            logFile = new FileIdentity(path, FileIdentity.keyOf(path));
+        } catch (final IOException e) {
+            throw gone(path.getFileName(), e);
+        }
+    }
+
+    /** @throws StorageException if a path no longer leads to the open file */
+    synchronized void check() {
+        if (lock == null) {
+            throw lost("it is closed", null);
+        }
+        if (!isUnchanged(lock)) {
             throw lost("another directory has taken its place while this node ran", null);
         }
-    }
-
-    /** Nanoseconds until the next comparison. */
-    long dueInNs() {
-        return Math.max(0, SPACING_NS - (nanoTime.getAsLong() - comparedNs));
-    }
-
-    /** What the file system knows the lock file by; null if it tells nothing. */
-    private Object key() {
-        try {
-            return Files.readAttributes(lock, BasicFileAttributes.class).fileKey();
-        } catch (final IOException e) {
-            throw lost(
-                    "its file " + LogDirectory.LOCK_NAME + " is gone (" + IoReason.of(e)
-                            + "), as if it had been moved, deleted or unmounted",
-                    e);
+        if (logFile != null && !isUnchanged(logFile)) {
+            throw lost("its file " + logFile.fileName() + " was replaced while this node ran", null);
         }
+    }
+
+    private boolean isUnchanged(final FileIdentity file) {
+        try {
+            return file.isUnchanged();
+        } catch (final IOException e) {
+            throw gone(file.fileName(), e);
+        }
+    }
+
+    private StorageException gone(final Object name, final IOException e) {
+        return lost(
+                "its file " + name + " is gone (" + IoReason.of(e) + "), as if it had been moved, deleted or unmounted",
+                e);
     }
 
     private StorageException lost(final String how, final IOException cause) {
@@ -73,7 +70,9 @@ final class DirectoryWatch implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        name.close();
+    public synchronized void close() {
+        CloseHelper.closeAll(lock, logFile);
+        lock = null;
+        logFile = null;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.metrics.FlushFigures;
 import io.quorumlog.metrics.Histogram;
@@ -50,6 +51,7 @@ public final class FlushThread {
     private volatile boolean isWoken;
     private volatile boolean isStopping;
 
+    private long flushedHardState = RecordStream.NONE; // flush thread only; a position
     private int firstUnforcedFile; // flush thread only; older files need no force
     private int directoryForcedFor = -1; // flush thread only
     private boolean isDiskFull; // flush thread only; it is reported once
@@ -69,7 +71,6 @@ public final class FlushThread {
         this(
                 log.records(),
                 new FileForce(log.directory()),
-                new DirectoryWatch(log.directory(), System::nanoTime),
                 log.birthNote(),
                 pageCache,
                 wakeUp,
@@ -80,7 +81,6 @@ public final class FlushThread {
     FlushThread(
             final ChronicleRecordStream stream,
             final Force force,
-            final DirectoryWatch directory,
             final BirthNote birthNote,
             final boolean pageCache,
             final Runnable wakeUp,
@@ -93,7 +93,7 @@ public final class FlushThread {
         background = new BackgroundFlush(nanoTime);
         this.nanoTime = nanoTime;
         this.force = force;
-        this.directory = directory;
+        directory = stream.watch();
         this.birthNote = birthNote;
         this.pageCache = pageCache;
         this.wakeUp = wakeUp;
@@ -127,6 +127,7 @@ public final class FlushThread {
         if (pageCache && !withHardState) {
             if (!isOutstanding) {
                 final long bytes = stream.write();
+                directory.check();
                 durableSeq = recordSeq;
                 wakeUp.run();
                 if (background.wrote(bytes)) {
@@ -215,7 +216,7 @@ public final class FlushThread {
         } catch (final Throwable t) {
             onFailure.accept(new StorageException("flush thread: " + t, t));
         } finally {
-            CloseHelper.quietCloseAll(cachedPages, force::close, directory);
+            CloseHelper.quietCloseAll(cachedPages, force::close);
         }
     }
 
@@ -224,7 +225,9 @@ public final class FlushThread {
             // These two come before the work, so that a request during it is not missed.
             isWoken = false;
             final boolean last = isStopping;
-            directory.check();
+            if (requestedSeq <= flushedSeq) {
+                directory.check(); // An idle node notices within a second. A flush checks by itself.
+            }
             maintainSpace();
             final long writtenByLoop = background.writtenBytes();
             final long bytesBefore = flushedBytes;
@@ -237,7 +240,7 @@ public final class FlushThread {
             cachedPages.skipTo(space.oldestFile());
             cachedPages.letGo(space.currentFile(), space.end());
             flushedNote.writeIfDue();
-            if (last || birthNote.isDue(space.currentFile())) {
+            if (last || birthNote.isDue(flushedHardState)) {
                 renewBirthNote(last);
             }
             if (last) {
@@ -254,18 +257,17 @@ public final class FlushThread {
 
     private void renewBirthNote(final boolean last) {
         // Otherwise a copy that has taken the directory's place might look like the original from now on.
-        directory.compare();
+        directory.check();
         if (last) {
-            birthNote.renewAtEnd();
+            birthNote.renewAtEnd(flushedHardState);
         } else {
-            birthNote.renew(space.currentFile());
+            birthNote.renew(flushedHardState);
         }
     }
 
     /** Nanoseconds until there is work that needs no request. */
     private long dueInNs() {
-        return Math.min(
-                Math.min(directory.dueInNs(), space.dueInNs()), Math.min(flushedNote.dueInNs(), background.dueInNs()));
+        return Math.min(space.dueInNs(), Math.min(flushedNote.dueInNs(), background.dueInNs()));
     }
 
     private void maintainSpace() {
@@ -284,6 +286,7 @@ public final class FlushThread {
 
     private void flush(final long target, final long writtenByLoop) {
         final long startedNs = nanoTime.getAsLong();
+        final long hardState = stream.lastHardState(); // first, so that it lies in a file that is forced below
         final int currentFile = space.currentFile();
         final long bytes = stream.write();
         for (int file = firstUnforcedFile; file <= currentFile; file++) {
@@ -294,6 +297,7 @@ public final class FlushThread {
             directoryForcedFor = currentFile;
         }
         firstUnforcedFile = currentFile;
+        flushedHardState = hardState;
         directory.check(); // else what is acknowledged now might be lost already
         flushedSeq = target; // Before durableSeq. The loop may see it a moment earlier, and it is true by then.
         if (target > durableSeq) { // else the loop may have raised it further

@@ -18,13 +18,16 @@ import java.nio.file.Path;
  * classes first, which takes an eighth of a start's processor time. Only {@link #open} leaves garbage. Any thread.
  */
 final class LibC {
-    static final int F_OK = 0;
+
     static final int O_RDONLY = 0;
     static final int O_RDWR = 2;
     static final int FALLOC_FL_KEEP_SIZE = 1;
     static final int POSIX_FADV_WILLNEED = 3;
     static final int POSIX_FADV_DONTNEED = 4;
     static final int MADV_DONTNEED = 4;
+    static final int AT_FDCWD = -100;
+    static final int STATX_INO = 0x100;
+
     static final int EBADF = 9;
     static final int EINVAL = 22;
     static final int ENOSPC = 28;
@@ -115,9 +118,14 @@ final class LibC {
             return new Name(address);
         }
 
-        /** Whether the path leads to something. Leaves no garbage. */
-        boolean exists() {
-            return Functions.ACCESS.call(address, F_OK) == 0;
+        /**
+         * Looks up the device and inode of the file at this path, without allocating.
+         *
+         * @param result address of a {@code struct statx}
+         * @return false if the call fails, or the system does not have it
+         */
+        boolean statx(final long result) {
+            return Functions.STATX.call(AT_FDCWD, address, 0, STATX_INO, result) == 0;
         }
 
         @Override
@@ -152,7 +160,8 @@ final class LibC {
     private static final class Functions {
         static final Charset FILE_NAMES = Charset.forName(System.getProperty("sun.jnu.encoding"));
         static final Function OPEN = new Function("open", Type.POINTER, Type.SINT);
-        static final Function ACCESS = new Function("access", Type.POINTER, Type.SINT);
+        static final Function STATX =
+                new Function("statx", Type.SINT, Type.POINTER, Type.SINT, Type.UINT, Type.POINTER);
         static final Function CLOSE = new Function("close", Type.SINT);
         static final Function FALLOCATE = new Function("fallocate", Type.SINT, Type.SINT, Type.SINT64, Type.SINT64);
         static final Function POSIX_FADVISE =
@@ -201,6 +210,12 @@ final class LibC {
 
         int call(final long first, final long second, final long third, final long fourth) {
             return address == 0 ? FAILED : (int) invoker.invokeN4(signature, address, first, second, third, fourth);
+        }
+
+        int call(final long first, final long second, final long third, final long fourth, final long fifth) {
+            return address == 0
+                    ? FAILED
+                    : (int) invoker.invokeN5(signature, address, first, second, third, fourth, fifth);
         }
     }
 }

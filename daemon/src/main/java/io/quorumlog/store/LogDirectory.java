@@ -58,13 +58,15 @@ public final class LogDirectory implements AutoCloseable {
 
     private final Path directory;
     private final FileChannel lockChannel;
+    private final Object lockKey;
     private final BirthNote birthNote;
-    private final Origin origin;
+    private Origin origin;
     private final ChronicleFiles files;
 
-    private LogDirectory(final Path directory, final FileChannel lockChannel) {
+    private LogDirectory(final Path directory, final FileChannel lockChannel, final Object lockKey) {
         this.directory = directory;
         this.lockChannel = lockChannel;
+        this.lockKey = lockKey;
         birthNote = new BirthNote(directory, System::nanoTime);
         origin = birthNote.origin();
         files = new ChronicleFiles(directory, origin);
@@ -124,7 +126,8 @@ public final class LogDirectory implements AutoCloseable {
                     verifyAtNextStart("a closed file's index is not that of its entries");
                 }
                 if (!repair.isUnderWay()) {
-                    return isForgetful ? recovered.asCopy() : recovered;
+                    origin = origin.forLevel(recovered.level());
+                    return origin.isRestored() && identity.memberIds().length > 1 ? recovered.asCopy() : recovered;
                 }
                 if (!recovered.needsRepair()) {
                     return isForgetful ? recovered.asCopy() : recovered.withLostEntries();
@@ -188,7 +191,7 @@ public final class LogDirectory implements AutoCloseable {
             if (tryLock(channel) == null) {
                 throw isInUse(directory);
             }
-            final LogDirectory locked = new LogDirectory(directory, channel);
+            final LogDirectory locked = new LogDirectory(directory, channel, FileIdentity.keyOf(lock));
             locked.deleteLeftovers();
             return locked;
         } catch (final IOException e) {
@@ -335,10 +338,12 @@ public final class LogDirectory implements AutoCloseable {
                 new LogSpace(directory, maxRecordBytes, isNew ? current : numbers[0], closedBytes(numbers));
         space.reserveFirst(current, isNew, isNew ? StoreFormat.FIRST_DOCUMENT : end);
         final FlushedNote flushedNote = new FlushedNote(directory, isNew ? 0 : kept, System::nanoTime);
+        DirectoryWatch watch = null;
         try {
-            return new ChronicleRecordStream(directory, space, flushedNote, current, end);
+            watch = new DirectoryWatch(directory, lockKey);
+            return new ChronicleRecordStream(directory, space, flushedNote, watch, current, end);
         } catch (final Throwable t) {
-            CloseHelper.quietClose(flushedNote);
+            CloseHelper.quietCloseAll(flushedNote, watch);
             throw t;
         }
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.log.LogSurvey;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.log.StoredFiles;
 import java.io.IOException;
@@ -82,9 +83,12 @@ public final class OfflineDirectory implements AutoCloseable {
         return files;
     }
 
-    /** Whether this is a copy on which no node has run yet. */
-    public Origin origin() {
-        return origin;
+    /** Whether this is a copy on which no node has run yet. Damage explains a missing end, so it takes precedence. */
+    public boolean isCopy(final LogSurvey survey) {
+        return origin == Origin.COPY
+                || survey.damage() == null
+                        && repairUnderWay() == null
+                        && origin.forLevel(survey.level()).isRestored();
     }
 
     /**

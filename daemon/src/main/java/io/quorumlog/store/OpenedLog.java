@@ -40,7 +40,7 @@ public final class OpenedLog implements AutoCloseable {
         }
         FileForce.forceDirectory(directory.path());
         final String repaired = repair.isUnderWay() ? repair.finish() : null;
-        directory.birthNote().make(stream.currentFile());
+        directory.birthNote().make(stream.lastHardState());
         return repaired;
     }
 

@@ -70,6 +70,11 @@ public abstract class ForwardingRecordStream implements RecordStream {
     }
 
     @Override
+    public void noteHardState(final long position) {
+        stream().noteHardState(position);
+    }
+
+    @Override
     public void deleteBefore(final int file) {
         stream().deleteBefore(file);
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import static io.quorumlog.log.RecordStream.NONE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlog.log.RecordStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +36,7 @@ class BirthNoteTest {
 
     private Path make(final String name) throws IOException {
         final Path made = Files.createDirectory(directory.resolve(name));
-        new BirthNote(made, System::nanoTime).make(1);
+        new BirthNote(made, System::nanoTime).make(NONE);
         assumeTrue(new BirthNote(made, System::nanoTime).origin() != Origin.BIRTH_UNKNOWN, "no births are known here");
         return made;
     }
@@ -53,7 +55,7 @@ class BirthNoteTest {
         assertEquals(
                 Origin.ITS_OWN,
                 new BirthNote(Files.move(original, directory.resolve("moved")), System::nanoTime).origin());
-        new BirthNote(copy, System::nanoTime).make(1);
+        new BirthNote(copy, System::nanoTime).make(NONE);
         assertEquals(Origin.ITS_OWN, new BirthNote(copy, System::nanoTime).origin(), "a start on it has ended");
         assertEquals(Origin.NOT_NOTED, new BirthNote(directory, System::nanoTime).origin());
     }
@@ -64,12 +66,12 @@ class BirthNoteTest {
         final Path original = make("original");
         final byte[] lastNight = Files.readAllBytes(original.resolve(BirthNote.NAME));
         final BirthNote note = new BirthNote(original, System::nanoTime);
-        note.renewAtEnd();
+        note.renewAtEnd(NONE);
         assertEquals(Origin.ITS_OWN, note.origin());
 
         Files.write(original.resolve(BirthNote.NAME), lastNight);
         assertEquals(Origin.COPY, note.origin());
-        note.renewAtEnd();
+        note.renewAtEnd(NONE);
 
         assertEquals(Origin.COPY, note.origin());
         assertArrayEquals(lastNight, Files.readAllBytes(original.resolve(BirthNote.NAME)));
@@ -84,7 +86,7 @@ class BirthNoteTest {
         final Path original = Files.createDirectory(directory.resolve("original"));
         final Path copy = Files.createDirectory(directory.resolve("copy"));
         final BirthNote note = note(original, none);
-        note.make(1);
+        note.make(NONE);
         copy(original, copy);
 
         assertEquals(Origin.BIRTH_UNKNOWN, note.origin());
@@ -101,7 +103,7 @@ class BirthNoteTest {
         final BirthNote note =
                 note(directory, file -> file.endsWith(BirthNote.NAME) ? BORN : BORN.plusSeconds(nowNs.get()));
 
-        note.make(1);
+        note.make(NONE);
 
         assertEquals(Origin.BIRTH_UNKNOWN, note.origin());
     }
@@ -130,17 +132,20 @@ class BirthNoteTest {
     }
 
     @Test
-    void itIsMadeAnewForEachFileAndWithinTheHour() {
+    void itIsRenewedForEachFileAndEveryMinuteWhileTheLogGrows() {
         final BirthNote note = note(directory, file -> BORN);
-        note.make(1);
-        assertFalse(note.isDue(1));
-        assertTrue(note.isDue(2));
+        note.make(NONE);
+        assertFalse(note.isDue(NONE));
+        final long first = RecordStream.position(1, 50_000);
+        assertTrue(note.isDue(first));
 
-        note.renew(2);
-        note.renewAtEnd(); // waits for it
-        assertFalse(note.isDue(2));
-        nowNs.addAndGet(TimeUnit.HOURS.toNanos(1));
-        assertTrue(note.isDue(2));
+        note.renew(first);
+        note.renewAtEnd(first); // waits for it
+        assertFalse(note.isDue(first + 100));
+        assertTrue(note.isDue(RecordStream.position(2, 50_000)));
+        nowNs.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        assertFalse(note.isDue(first));
+        assertTrue(note.isDue(first + 100));
     }
 
     @Test
@@ -149,7 +154,7 @@ class BirthNoteTest {
         final BirthNote note = new BirthNote(original, System::nanoTime);
         Files.createDirectories(original.resolve(BirthNote.UNFINISHED_NAME).resolve("in the way"));
 
-        note.renewAtEnd();
+        note.renewAtEnd(NONE);
 
         assertEquals(Origin.ITS_OWN, note.origin());
     }

@@ -38,7 +38,7 @@ class CopiedDirectoryTest {
     @BeforeAll
     static void writeALog() throws IOException {
         written = new WrittenLog(source, trimmed);
-        new BirthNote(source, System::nanoTime).make(1);
+        new BirthNote(source, System::nanoTime).make(RecordStream.NONE);
         assumeTrue(new BirthNote(source, System::nanoTime).origin() == Origin.ITS_OWN, "no births are known here");
     }
 

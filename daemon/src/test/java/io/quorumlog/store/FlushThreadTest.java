@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import io.quorumlog.log.StoredFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FlushThreadTest {
     private static final long STOP_NS = TimeUnit.SECONDS.toNanos(20);
@@ -59,11 +63,10 @@ class FlushThreadTest {
     private final AtomicLong nowNs = new AtomicLong(5);
 
     private void start(final boolean pageCache) {
-        final DirectoryWatch watch = new DirectoryWatch(fixture.directory, nowNs::get);
+
         final BirthNote birthNote = new BirthNote(fixture.directory, nowNs::get);
-        birthNote.make(fixture.stream.currentFile()); // as a start does
-        flusher = new FlushThread(
-                fixture.stream, force, watch, birthNote, pageCache, this::wakeUp, failures::add, nowNs::get);
+        birthNote.make(RecordStream.NONE); // as a start does
+        flusher = new FlushThread(fixture.stream, force, birthNote, pageCache, this::wakeUp, failures::add, nowNs::get);
         flusher.start();
     }
 
@@ -112,18 +115,33 @@ class FlushThreadTest {
                 failures.get(0).getMessage());
     }
 
-    @Test
-    void directoryThatHasTakenThePlaceOfTheLockedOneIsNoticedWithinASecond() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {LogDirectory.LOCK_NAME, "19700101-000001R.cq4"})
+    void fileReplacedDuringAFlushIsNoticedBeforeTheAcknowledgement(final String name) throws IOException {
         start(false);
-        final Path lock = fixture.directory.resolve(LogDirectory.LOCK_NAME);
-        Files.move(lock, lock.resolveSibling("moved"));
-        Files.createFile(lock);
-
-        nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
         appendAndRequest(false);
+        await().until(() -> force.begun.size() == 1);
 
-        await().until(() -> failures.size() == 1);
+        replace(name);
+        force.gate.release(2);
+
+        await().until(() -> failures.size() == 1 || flusher.durableSeq() == 1);
         assertEquals(0, flusher.durableSeq());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LogDirectory.LOCK_NAME, "19700101-000001R.cq4"})
+    void replacedFileIsNoticedInPageCacheMode(final String name) throws IOException {
+        start(true);
+        replace(name);
+
+        assertThrows(StorageException.class, () -> appendAndRequest(false));
+        assertEquals(0, flusher.durableSeq());
+    }
+
+    private void replace(final String name) throws IOException {
+        final Path file = fixture.directory.resolve(name);
+        Files.move(Files.copy(file, file.resolveSibling("copy")), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Test
@@ -297,15 +315,23 @@ class FlushThreadTest {
         fixture.stream.fits(StoreLayout.FILE_BYTES, 0);
         await().until(fixture.stream::isNextFileReady);
         fixture.stream.roll();
-        appendAndRequest(false);
+        appendHardStateAndRequest();
         await("a note for the new file").until(() -> notes.add(noteOfBirth()));
 
         nowNs.addAndGet(TimeUnit.HOURS.toNanos(1));
-        appendAndRequest(false);
-        await("a note after an hour").until(() -> notes.add(noteOfBirth()));
+        appendHardStateAndRequest();
+        await("a note after an hour").until(() -> {
+            appendAndRequest(false); // The previous renewal may not have ended when the last flush looked.
+            return notes.add(noteOfBirth());
+        });
 
         assertTrue(flusher.stop(3, STOP_NS));
         assertTrue(notes.add(noteOfBirth()), "the end");
+    }
+
+    private void appendHardStateAndRequest() {
+        fixture.stream.noteHardState(fixture.append(fixture.stream.lastSeq() + 1, 100));
+        flusher.request(fixture.stream.lastSeq(), true);
     }
 
     private String noteOfBirth() throws IOException {
