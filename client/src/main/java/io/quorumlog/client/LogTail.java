@@ -41,6 +41,8 @@ import java.util.stream.StreamSupport;
  * <p>It asks with READ and a short BLOCK rather than with TAIL. So it learns within two seconds that a node is dead,
  * has vanished, or is cut off from the leader. It then goes on at another node, behind the last entry that it has
  * handed out. It holds at most one READ's reply, 4 MiB.
+ *
+ * <p>On every new connection it first reads that last entry again, and stops if the log holds another one there.
  */
 public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private static final int BATCH = 1000;
@@ -57,6 +59,12 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private long position; // 0: where the log begins
     private volatile String clusterId = ""; // of the log that was read; empty while no node named one
 
+    private long lastTerm; // of the entry before position; 0: not known
+    private long lastTimestampMs;
+    private boolean verifying; // this connection has not shown yet that its log continues what was read
+    private boolean isLastTrimmed; // the last connection could not read that entry again
+    private boolean comparesLast; // this connection is to read it again
+    private boolean hasCheckpoint; // position follows an entry that the log once held
     private boolean seeksFirst; // it begins where the log does, and no node has said yet where that is
     private boolean asked; // a READ and a LEADER are under way
     private boolean readAnswered; // the READ is answered, with entries or without
@@ -72,6 +80,19 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         this.timeoutNs = timeoutNs;
         this.position = Math.max(0, from);
         this.seeksFirst = position == 0;
+    }
+
+    LogTail(LeaderFinder finder, long timeoutNs, Position after) {
+        this(finder, timeoutNs, after.index() == 0 ? 0 : after.index() + 1);
+        clusterId = after.clusterId();
+        hasCheckpoint = after.index() > 0;
+        lastTerm = hasCheckpoint ? after.term() : 0;
+        lastTimestampMs = after.timestampMs();
+    }
+
+    /** The last entry that was handed out. Store it to resume with {@link QuorumLogClient#tailAfter(Position)}. */
+    public Position checkpoint() {
+        return new Position(clusterId, Math.max(0, position - 1), lastTerm, lastTerm == 0 ? 0 : lastTimestampMs);
     }
 
     /**
@@ -95,8 +116,10 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      *
      * @param timeout how long to wait. 0 or less gives an entry only if it was fetched already, and asks no node.
      * @throws UnavailableException if all nodes have been asked in vain for a second longer than the client's timeout,
-     *     the thread is interrupted (its status stays set), the tail is closed, or the cluster was set up anew and its
-     *     log ends before this tail's place. Unless the tail is closed, another call goes on where this one ended.
+     *     the thread is interrupted (its status stays set), or the tail is closed. Unless it is closed, another call goes on
+     *     where this one ended.
+     * @throws HistoryChangedException if the cluster was restored from a backup or replaced, and its log does not
+     *     continue what this tail has read.
      * @throws TrimmedException if entries from {@link #position} on are trimmed. They don't come back: whoever accepts
      *     the gap goes on with another tail, from {@link TrimmedException#first} on.
      * @throws ServerErrorException if a node refuses to read; another call asks again.
@@ -107,6 +130,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         }
         Entry entry = fetched.poll();
         position = entry.index() + 1;
+        lastTerm = entry.term();
+        lastTimestampMs = entry.timestampMs();
+        hasCheckpoint = true;
         return entry;
     }
 
@@ -199,6 +225,10 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             attemptNs = LeaderFinder.FIRST_ATTEMPT_NS;
         } catch (ServerErrorException e) {
             dropConnection();
+            if (rereadsLast() && e instanceof TrimmedException) {
+                isLastTrimmed = true; // The next READ tells whether entries were missed.
+                return;
+            }
             if (!seeksFirst || !(e instanceof TrimmedException trimmed)) {
                 throw e;
             }
@@ -241,8 +271,12 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         asked = true;
         readAnswered = false;
         anyFound = false;
-        connection.send(
-                Requests.joined(Requests.read(position, BATCH, Requests.SLICE_MS), Requests.LEADER), answerByNs);
+        byte[] read = Requests.read(rereadsLast() ? position - 1 : position, BATCH, Requests.SLICE_MS);
+        connection.send(Requests.joined(read, verifying ? Requests.LAST : Requests.LEADER), answerByNs);
+    }
+
+    private boolean rereadsLast() {
+        return verifying && comparesLast;
     }
 
     /**
@@ -270,7 +304,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         if (anyFound) {
             return;
         }
-        if (Replies.leader(leader).isEmpty()) {
+        if (verifying) {
+            checkLength(leader);
+        } else if (Replies.leader(leader).isEmpty()) {
             finder.suspect(connection.address(), "knows no leader");
             dropConnection();
         } else if (position == 0) {
@@ -278,6 +314,40 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         } else {
             seeksFirst = false;
         }
+    }
+
+    /** This node lacks the entry. It may be lagging, so only the leader can tell that the log is too short. */
+    private void checkLength(Reply last) {
+        if (last instanceof Reply.Failure failure) {
+            ServerAddress leader = Replies.isNotLeader(last) ? Replies.leaderAddress(failure) : null;
+            if (leader == null) {
+                finder.suspect(connection.address(), "knows no leader");
+            } else {
+                finder.leaderIs(leader);
+            }
+            dropConnection();
+            return;
+        }
+        long lastClientIndex = Replies.number(last);
+        // A position without a term may follow one of the cluster's own entries, which LAST does not count.
+        if (lastClientIndex < position - 1 && (rereadsLast() || ledWithShorterLog())) {
+            throw historyChanged(
+                    "the log ends at entry " + lastClientIndex + ", but entry " + (position - 1) + " was read");
+        }
+        verifying = rereadsLast();
+    }
+
+    private boolean ledWithShorterLog() {
+        String lastIndex = connection.status().getOrDefault("last_index", "");
+        return "leader".equals(connection.status().get("role"))
+                && !lastIndex.isEmpty()
+                && Long.parseLong(lastIndex) < position - 1;
+    }
+
+    private HistoryChangedException historyChanged(String evidence) {
+        dropConnection();
+        return new HistoryChangedException("the log has a different history: " + evidence
+                + ". The cluster was probably restored from a backup; choose a new position to read from");
     }
 
     private void awaitMore(long deadlineNs) throws IOException {
@@ -290,11 +360,20 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
 
     private void take(List<Entry> entries) throws IOException {
         for (Entry entry : entries) {
+            if (rereadsLast() && entry.index() >= position - 1) {
+                if (!checkpoint().identifies(entry)) {
+                    throw historyChanged("entry " + (position - 1) + " is not the one that was read");
+                }
+                verifying = false;
+                anyFound = true;
+                continue;
+            }
             long expected = fetched.isEmpty() ? position : fetched.peekLast().index() + 1;
             if (entry.index() < expected) {
                 throw new IOException("sent entry " + entry.index() + " where " + expected + " or later was asked for");
             }
             fetched.add(entry);
+            verifying = false;
             anyFound = true;
             seeksFirst = false;
         }
@@ -332,6 +411,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             }
             throw new IOException("can't be reached", e.getCause());
         }
+        verifying = hasCheckpoint;
+        comparesLast = lastTerm != 0 && !isLastTrimmed;
+        isLastTrimmed = false; // A restore may bring its index back.
         checkPlace();
     }
 
@@ -355,22 +437,21 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     }
 
     /**
-     * Throws if a new cluster has taken the place of the one that was read, and its log ends before this tail's place.
-     * The tail would wait there for an index that is yet to come, and miss all entries before it.
+     * Throws if a new cluster has taken the place of the one that was read. The tail would miss all its entries before
+     * this position.
      */
     private void checkPlace() {
         String id = connection.clusterId();
         if (id == null || id.isEmpty()) {
             return;
         }
-        if (!clusterId.isEmpty() && !clusterId.equals(id)) {
+        if (!clusterId.isEmpty() && !clusterId.equals(id) && position > 1) {
             String last = connection.status().getOrDefault("last_index", "");
-            if (!last.isEmpty() && position > Long.parseLong(last) + 1) {
-                dropConnection();
-                throw new UnavailableException("the cluster was set up anew, and its log ends at entry " + last
-                        + ": entry " + position + ", which comes next here, belongs to the old one");
-            }
+            dropConnection();
+            throw new HistoryChangedException("the cluster was set up anew, and its log ends at entry " + last
+                    + ": entry " + position + ", which comes next here, belongs to the old one, " + clusterId);
         }
+
         clusterId = id;
     }
 

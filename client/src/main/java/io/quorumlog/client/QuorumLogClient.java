@@ -310,6 +310,19 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
+     * Resumes reading after a stored {@link LogTail#checkpoint()}. The tail first verifies that the log still holds that
+     * entry, and throws a {@link HistoryChangedException} if it does not.
+     */
+    public LogTail tailAfter(Position position) {
+        return new LogTail(finder, callTime.timeoutNs(), position);
+    }
+
+    /** Like {@link #tail(long, TailListener)}, but resumes and verifies as {@link #tailAfter(Position)} does. */
+    public Subscription tailAfter(Position position, TailListener listener) {
+        return new Subscription(tailAfter(position), listener);
+    }
+
+    /**
      * Takes no more appends, and waits up to a second for those under way. After that, appends that were not sent end
      * in an {@link UnavailableException}, those in flight in an {@link UncertainException}, and a warning is logged.
      * Other calls that are under way may still take their time, and later ones are refused. Tails go on.

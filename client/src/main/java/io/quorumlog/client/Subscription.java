@@ -17,12 +17,14 @@ public final class Subscription implements AutoCloseable {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Thread thread;
     private volatile long position;
+    private volatile Position checkpoint;
     private volatile boolean closed;
 
     Subscription(LogTail tail, TailListener listener) {
         this.tail = tail;
         this.listener = listener;
         this.position = tail.position();
+        this.checkpoint = tail.checkpoint();
         this.thread = new Thread(this::run, "quorumlog-tail");
         this.thread.setDaemon(true);
         this.thread.start();
@@ -33,9 +35,14 @@ public final class Subscription implements AutoCloseable {
         return position;
     }
 
+    /** The last entry that the listener has taken, for {@link QuorumLogClient#tailAfter(Position, TailListener)}. */
+    public Position checkpoint() {
+        return checkpoint;
+    }
+
     /**
      * Completed when the subscription has ended: normally once it is closed, else with what the listener threw, or with
-     * a {@link TrimmedException} if the entry at {@link #position} is trimmed.
+     * a {@link TrimmedException} if the entry at {@link #position} is trimmed, or with a {@link HistoryChangedException}.
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
@@ -64,6 +71,7 @@ public final class Subscription implements AutoCloseable {
                 Entry entry = next();
                 if (entry != null) {
                     listener.onEntry(entry);
+                    checkpoint = tail.checkpoint();
                     position = entry.index() + 1;
                 }
             }
@@ -81,7 +89,7 @@ public final class Subscription implements AutoCloseable {
         } catch (QuorumLogException e) {
             if (!closed) {
                 listener.onTrouble(e);
-                if (e instanceof TrimmedException) {
+                if (e instanceof TrimmedException || e instanceof HistoryChangedException) {
                     throw e; // To go on would skip entries, and to ask again would never help.
                 }
                 long pauseMs = e instanceof AccessException ? REFUSED_PAUSE_MS : PAUSE_MS;

@@ -11,12 +11,15 @@ public interface TailListener {
 
     /**
      * Called when no node answers for now, or one refuses. The subscription goes on trying, except after a
-     * {@link TrimmedException}, which ends it. Logs a warning unless overridden.
+     * {@link TrimmedException} or a {@link HistoryChangedException}, which end it.
+     * Logs a warning unless overridden.
      *
      * @param trouble what {@link LogTail#next} has thrown
      */
     default void onTrouble(QuorumLogException trouble) {
-        String what = trouble instanceof TrimmedException ? "a tail has ended: {0}" : "a tail waits: {0}";
+        String what = trouble instanceof TrimmedException || trouble instanceof HistoryChangedException
+                ? "a tail has ended: {0}"
+                : "a tail waits: {0}";
         System.getLogger(QuorumLogClient.class.getName()).log(System.Logger.Level.WARNING, what, trouble.getMessage());
     }
 }

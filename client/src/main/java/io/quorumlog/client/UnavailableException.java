@@ -5,7 +5,7 @@ package io.quorumlog.client;
  * could carry it out, or the thread was interrupted, or the client is closed or too full to take it. The request may be
  * repeated safely. Only {@link QuorumLogClient#command(byte[][])} can't know that.
  */
-public final class UnavailableException extends QuorumLogException {
+public sealed class UnavailableException extends QuorumLogException permits HistoryChangedException {
     private static final long serialVersionUID = 1L;
 
     UnavailableException(String message) {

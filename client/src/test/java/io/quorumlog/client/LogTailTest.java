@@ -162,6 +162,76 @@ class LogTailTest {
         }
     }
 
+    // A restored log.
+
+    @Test
+    void tailResumesAfterItsCheckpoint() {
+        append(1, 10);
+        Position checkpoint;
+        try (LogTail tail = client.tail(1)) {
+            assertNext(tail, 1, 4);
+            checkpoint = Position.parse(tail.checkpoint().toString());
+        }
+        try (LogTail tail = client.tailAfter(checkpoint)) {
+            assertNext(tail, 5, 10);
+        }
+        a.trim(5); // The entry of the checkpoint is gone, but none was missed.
+        try (LogTail tail = client.tailAfter(checkpoint)) {
+            assertNext(tail, 5, 10);
+        }
+    }
+
+    @Test
+    void checkpointKeepsItsTermWhenItsEntryIsTrimmed() {
+        append(1, 4);
+        a.trim(5);
+        Position checkpoint = new Position("", 4, 9, 9);
+        try (LogTail tail = client.tailAfter(checkpoint)) {
+            while (!a.received().contains("READ 5 COUNT 1000 BLOCK 1000")) {
+                assertNull(tail.next(Duration.ofMillis(50)));
+            }
+            assertEquals(checkpoint.term(), tail.checkpoint().term());
+        }
+    }
+
+    @Test
+    void runningTailStopsWhenItReconnectsToAnotherHistory() {
+        append(1, 3);
+        b.script((words, session) -> {
+            if (words.get(0).equals("READ")) {
+                session.reply("*1\r\n*4\r\n:" + words.get(1) + "\r\n:9\r\n:9\r\n$1\r\nx\r\n");
+            }
+            return words.get(0).equals("READ");
+        });
+        try (LogTail tail = client.tail(1)) {
+            assertNext(tail, 1, 3);
+            a.close();
+
+            assertThrows(HistoryChangedException.class, () -> tail.next(LONG));
+            assertThrows(HistoryChangedException.class, () -> tail.next(LONG));
+        }
+    }
+
+    @Test
+    void positionWithoutATermIsComparedWithTheLengthOfTheLog() {
+        append(1, 3);
+        try (LogTail tail = client.tailAfter(Position.parse("- 7"))) {
+            assertThrows(HistoryChangedException.class, () -> tail.next(LONG));
+        }
+    }
+
+    @Test
+    void subscriptionEndsAtAnotherHistory() {
+        append(1, 3);
+        try (Subscription subscription = client.tailAfter(new Position("", 2, 9, 9), entry -> {})) {
+            Throwable end = subscription
+                    .ended()
+                    .handle((none, thrown) -> thrown.getCause())
+                    .join();
+            assertEquals(HistoryChangedException.class, end.getClass());
+        }
+    }
+
     // A trimmed log.
 
     @Test

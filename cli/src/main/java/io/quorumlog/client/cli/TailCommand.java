@@ -1,6 +1,7 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.Entry;
+import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.LogTail;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
@@ -20,7 +21,7 @@ final class TailCommand {
     private final ReplyPrinter printer;
     private final TailState state; // or null
     private final ErrorLines skips; // or null
-    private long unsavedIndex; // of the last entry printed; 0: the state has it
+    private Entry unsavedEntry; // the last one printed; null: the state has it
     private long end = Long.MAX_VALUE; // the last index to be printed, once it is told to stop
 
     /** @param skips is told of entries that were trimmed before they were read; null: they end the tail. */
@@ -37,7 +38,7 @@ final class TailCommand {
             state.checkCluster(client.status().getOrDefault("cluster_id", ""));
             TornLine.cutOff();
         }
-        long next = state == null ? from : state.next(from);
+        long next = from;
         while (next != NOWHERE) {
             next = tail(next, stop);
         }
@@ -45,12 +46,15 @@ final class TailCommand {
 
     /** @return where to go on behind a gap. */
     private long tail(long from, BooleanSupplier stop) {
-        try (LogTail tail = client.tail(from)) {
+        try (LogTail tail = state == null ? client.tail(from) : state.open(client, from)) {
             try {
                 print(tail, stop);
                 return NOWHERE;
             } catch (TrimmedException e) {
+                flush(tail);
                 return behindGap(tail.position(), e);
+            } catch (HistoryChangedException e) {
+                throw new CommandRunner.CommandFailure(e.getMessage() + (state == null ? "" : state.advice()));
             } finally {
                 flush(tail);
             }
@@ -69,7 +73,7 @@ final class TailCommand {
         }
         skips.line(gap + "going on at " + first);
         if (state != null) {
-            state.save(first - 1); // The gap is told once.
+            state.save(first - 1, 0, 0); // The gap is told once.
         }
         return first;
     }
@@ -87,7 +91,7 @@ final class TailCommand {
             }
             if (entry != null) {
                 printer.entry(entry);
-                unsavedIndex = entry.index();
+                unsavedEntry = entry;
                 unsaved++;
             } else {
                 OutputWatch.check();
@@ -100,11 +104,11 @@ final class TailCommand {
 
     private void flush(LogTail tail) {
         printer.flush();
-        if (state != null && unsavedIndex > 0) {
+        if (state != null && unsavedEntry != null) {
             state.checkCluster(tail.clusterId());
             printer.force();
-            state.save(unsavedIndex);
-            unsavedIndex = 0;
+            state.save(unsavedEntry.index(), unsavedEntry.term(), unsavedEntry.timestampMs());
+            unsavedEntry = null;
         }
     }
 }

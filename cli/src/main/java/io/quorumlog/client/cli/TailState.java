@@ -1,5 +1,8 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.LogTail;
+import io.quorumlog.client.Position;
+import io.quorumlog.client.QuorumLogClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,21 +12,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Where a tail stands, in a file: the cluster's id and the index of the last entry that the output has taken. The file
+ * Where a tail stands, in a file: the {@link Position} of the last entry that the output has taken. The file
  * is replaced as a whole, and never ahead of the output: after a kill entries may come twice, and none is missing.
  */
 final class TailState {
-    private static final Pattern CONTENT = Pattern.compile("([0-9a-f]+|-) (0|[1-9][0-9]{0,17})\\s*");
-    private static final String NO_CLUSTER = "-"; // older nodes name none
-
     private final Path file;
     private String clusterId = "";
-    private long last;
-    private boolean isNew = true;
+    private Position saved; // null: there is none yet
 
     /** @throws CommandRunner.CommandFailure if there is a file that can't be read, or holds something else. */
     TailState(byte[] name) {
@@ -38,25 +35,27 @@ final class TailState {
                 return;
             }
             // Read as bytes: a file that is not text is then reported as another file, and not as malformed.
-            String saved = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-            if (saved.isEmpty()) {
+            String content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+            if (content.isEmpty()) {
                 return; // made in advance
             }
-            Matcher content = CONTENT.matcher(saved);
-            if (!content.matches()) {
-                throw new CommandRunner.CommandFailure(text + " is no file of tail --state: it holds something else");
-            }
-            clusterId = content.group(1).equals(NO_CLUSTER) ? "" : content.group(1);
-            last = Long.parseLong(content.group(2));
-            isNew = false;
+            saved = Position.parse(content);
+            clusterId = saved.clusterId();
         } catch (IOException | InvalidPathException e) {
             throw new CommandRunner.CommandFailure("can't read " + text + ": " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw new CommandRunner.CommandFailure(text + " is no file of tail --state: it holds something else");
         }
     }
 
-    /** Where to go on: behind the last entry, or where the caller says if there was none yet. */
-    long next(long otherwise) {
-        return isNew ? otherwise : last + 1;
+    /** Opens a tail after the saved position, or at an index if there is none yet. */
+    LogTail open(QuorumLogClient client, long otherwise) {
+        return saved == null ? client.tail(otherwise) : client.tailAfter(saved);
+    }
+
+    /** What to do about a log with a different history. */
+    String advice() {
+        return ", and delete " + file;
     }
 
     /** @throws CommandRunner.CommandFailure if the file tells of another cluster's log. */
@@ -69,8 +68,10 @@ final class TailState {
     }
 
     /** The output has taken all entries up to this one. */
-    void save(long index) {
-        byte[] content = ((clusterId.isEmpty() ? NO_CLUSTER : clusterId) + " " + index + "\n")
+    void save(long index, long term, long timestampMs) {
+        // Term and timestamp have a line of their own, so scripts that read the first line keep working.
+        byte[] content = (new Position(clusterId, index, 0, 0) + "\n"
+                        + (term == 0 ? "" : term + " " + timestampMs + "\n"))
                 .getBytes(StandardCharsets.US_ASCII);
         Path written = file.resolveSibling(file.getFileName() + ".new");
         try {
@@ -86,6 +87,6 @@ final class TailState {
         } catch (IOException e) {
             throw new CommandRunner.CommandFailure("can't write " + file + ": " + e.getMessage());
         }
-        last = index;
+        saved = new Position(clusterId, index, term, timestampMs);
     }
 }

@@ -500,7 +500,7 @@ class ClientMainTest {
         assertFalse(Files.exists(Path.of(state)), "nothing was taken");
         assertEquals(0, filter("tail 2 --state " + state + "\nlast\n"));
         assertEquals("2\tb\n3\tc\n3\n", output());
-        assertEquals("ab12 3\n", Files.readString(Path.of(state)));
+        assertEquals("ab12 3\n1 1000\n", Files.readString(Path.of(state)));
 
         node.log().add("d");
         assertEquals(0, filter("tail --state " + state + " --raw\nlast\n"));
@@ -561,7 +561,7 @@ class ClientMainTest {
         assertEquals(0, filter("tail --state " + state + " --skip-trimmed --raw\nlast\n"));
         assertEquals("d\ne\n5\n", output());
         assertEquals("client: trimmed before they were read: entries 2 to 3, 2 in all; going on at 4\n", errors());
-        assertEquals("ab12 5\n", Files.readString(state));
+        assertEquals("ab12 5\n1 1000\n", Files.readString(state));
     }
 
     @Test
@@ -594,7 +594,7 @@ class ClientMainTest {
                 "trimmed before they were read: entries 3 to 4, 2 in all; with --skip-trimmed, tail goes on at 5");
 
         assertEquals("1\ta\n2\tb\n", output());
-        assertEquals("ab12 2\n", Files.readString(state));
+        assertEquals("ab12 2\n1 1000\n", Files.readString(state));
     }
 
     @Test

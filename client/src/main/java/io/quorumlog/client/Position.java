@@ -1,0 +1,58 @@
+package io.quorumlog.client;
+
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A consumer's position: the last entry that it has processed. An index alone is not enough to resume from, because
+ * after a restore from a backup the same index holds another entry. Store {@link #toString()}, and resume with
+ * {@link #parse} and {@link QuorumLogClient#tailAfter(Position)}.
+ *
+ * @param clusterId empty if it is not known.
+ * @param index of the entry; 0 for the start of the log.
+ * @param term of the entry; 0 if it is not known. Then only the cluster ID and the length of the log are verified.
+ * @param timestampMs of the entry.
+ */
+public record Position(String clusterId, long index, long term, long timestampMs) {
+    private static final String NO_CLUSTER = "-";
+    private static final Pattern TEXT =
+            Pattern.compile("([0-9a-f]+|-) (0|[1-9][0-9]{0,17})(?:\\s+([0-9]{1,18}) (-?[0-9]{1,18}))?\\s*");
+
+    /** @throws IllegalArgumentException if the index or the term is negative. */
+    public Position {
+        Objects.requireNonNull(clusterId, "clusterId");
+        if (index < 0 || term < 0) {
+            throw new IllegalArgumentException("index " + index + " and term " + term + " must not be negative");
+        }
+    }
+
+    /**
+     * Reads the result of {@link #toString()}.
+     *
+     * @throws IllegalArgumentException if the text is not a position.
+     */
+    public static Position parse(String text) {
+        Matcher fields = TEXT.matcher(text);
+        if (!fields.matches()) {
+            throw new IllegalArgumentException("not a position: expected cluster ID, index, term and timestamp");
+        }
+        boolean hasTerm = fields.group(3) != null;
+        return new Position(
+                fields.group(1).equals(NO_CLUSTER) ? "" : fields.group(1),
+                Long.parseLong(fields.group(2)),
+                hasTerm ? Long.parseLong(fields.group(3)) : 0,
+                hasTerm ? Long.parseLong(fields.group(4)) : 0);
+    }
+
+    boolean identifies(Entry entry) {
+        return entry.index() == index && entry.term() == term && entry.timestampMs() == timestampMs;
+    }
+
+    /** The cluster ID, the index and, if they are known, the term and the timestamp, separated by spaces. */
+    @Override
+    public String toString() {
+        return (clusterId.isEmpty() ? NO_CLUSTER : clusterId) + " " + index
+                + (term == 0 ? "" : " " + term + " " + timestampMs);
+    }
+}
