@@ -64,6 +64,11 @@ final class FileBoundary {
         return stage == Stage.DUE;
     }
 
+    /** Whether the file can never be the first one of a log. */
+    boolean isUnusable() {
+        return stage == Stage.NEVER;
+    }
+
     /** The record is written, or can't be any more. */
     void written() {
         stage = Stage.WRITTEN;

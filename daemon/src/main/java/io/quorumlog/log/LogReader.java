@@ -179,6 +179,20 @@ public final class LogReader {
         return false;
     }
 
+    /**
+     * Timestamp of an entry of any kind.
+     *
+     * @throws DamagedLogException if the entry is not what was written
+     */
+    public long timestampMs(final long index) {
+        final long position = entries.find(stream, index);
+        stream.wrap(position, record);
+        if (!view.wrap(record, 0, record.capacity()).isIntact(crc)) {
+            throw EntryIndex.damaged(stream, position, index, "its checksum is wrong");
+        }
+        return view.timestampMs();
+    }
+
     private boolean isNonClient(final long index) {
         return state.nonClients().firstAtLeast(index) == index;
     }

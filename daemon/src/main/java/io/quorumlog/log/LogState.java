@@ -36,6 +36,9 @@ final class LogState {
 
     private long commitIndex;
     private long lastTimestampMs;
+    /** Timestamp of the first client entry in the newest file; {@link Long#MAX_VALUE} if it has none. */
+    private long firstClientTimestampInFile = Long.MAX_VALUE;
+
     private ClusterIdentity cluster;
     /**
      * Index of the entry that {@link #cluster} was read from; 0 if there is none, or if that entry was
@@ -60,6 +63,8 @@ final class LogState {
         if (kind != RecordKind.CLIENT) {
             nonClients.add(index);
             own(kind, index, payload, payloadOffset, payloadLength);
+        } else if (timestampMs < firstClientTimestampInFile) {
+            firstClientTimestampInFile = timestampMs;
         }
     }
 
@@ -138,6 +143,7 @@ final class LogState {
      */
     void beginFile(final int file, final int format, final long bytesBefore) {
         entries.beginFile(file);
+        firstClientTimestampInFile = Long.MAX_VALUE;
         files.begin(file, bytesBefore, lastTimestampMs);
         boundary.begin(format, lastIndex(), lastTerm(), lastTimestampMs);
         reachBoundary(commitIndex);
@@ -289,6 +295,19 @@ final class LogState {
     long lastClientIndexAtMost(final long index) {
         final long last = nonClients.lastAbsentAtMost(index);
         return last > baseIndex() ? last : clientBeforeBase;
+    }
+
+    /** The first index at or after this one that holds a client entry, or may come to hold one. */
+    long nextClientIndex(final long index) {
+        long next = index;
+        for (int i = nonClients.countBelow(index); i < nonClients.size() && nonClients.get(i) == next; i++) {
+            next++;
+        }
+        return next;
+    }
+
+    long firstClientTimestampInFile() {
+        return firstClientTimestampInFile;
     }
 
     long lastIndex() {

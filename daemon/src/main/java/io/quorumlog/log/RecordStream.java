@@ -63,6 +63,21 @@ public interface RecordStream {
      */
     boolean isNextFileReady();
 
+    /** Tries to make the next file {@linkplain #isNextFileReady() ready} now, for a roll before this one is full. */
+    default boolean prepareNextFile() {
+        return isNextFileReady();
+    }
+
+    /** As {@link DiskSpace#isUsingReserve()}. A leader then accepts no appends. */
+    default boolean isUsingReserve() {
+        return false;
+    }
+
+    /** Whether so much of the reserve is used that no client entry may be written. */
+    default boolean isReserveLow() {
+        return false;
+    }
+
     /** Begins the next file; the caller has written the current one's last record and writes the new one's first. */
     void roll();
 

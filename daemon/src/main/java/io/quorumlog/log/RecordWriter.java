@@ -311,6 +311,16 @@ final class RecordWriter {
         }
     }
 
+    /** Begins a new file although the current one is not full, if the disk has room for it. */
+    void rollEarly() {
+        if (stream.prepareNextFile()) {
+            if (isFileStateDue()) {
+                writeFileState();
+            }
+            roll();
+        }
+    }
+
     private void roll() {
         endFile();
         stream.roll();

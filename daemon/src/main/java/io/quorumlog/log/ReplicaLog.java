@@ -29,6 +29,7 @@ public final class ReplicaLog implements RaftLog {
     private final LogState state;
     private final RecordWriter writer;
     private final LogReader reader;
+    private final RollPolicy rolls;
     /** Files before this one are deleted, or will be. */
     private int oldestOnDisk;
 
@@ -46,6 +47,7 @@ public final class ReplicaLog implements RaftLog {
         state = recovered.takeState();
         writer = new RecordWriter(stream, recovered, state, identity);
         reader = new LogReader(stream, state);
+        rolls = new RollPolicy(state);
         oldestOnDisk = state.files().oldest();
         if (state.hasLostEntries() || state.isCopy()) {
             writer.mark();
@@ -65,6 +67,9 @@ public final class ReplicaLog implements RaftLog {
         final long index = state.lastIndex() + 1;
         checkEntry(kind, term, index);
         final long timestamp = Math.max(timestampMs, state.lastTimestampMs());
+        if (rolls.rollsBefore(kind, timestamp, payload, offset)) {
+            writer.rollEarly();
+        }
         final long position = writer.entry(kind, index, term, timestamp, payload, offset, length);
         state.entry(kind, index, term, timestamp, position, payload, offset, length);
     }
@@ -78,6 +83,10 @@ public final class ReplicaLog implements RaftLog {
                 "a committed entry would be superseded (index, commit)",
                 index,
                 state.commitIndex());
+        if (index > state.lastIndex()
+                && rolls.rollsBefore(entry.kind(), entry.timestampMs(), entry.buffer(), LogRecord.HEADER_LENGTH)) {
+            writer.rollEarly();
+        }
         final long position = writer.entry(entry);
         state.entry(
                 entry.kind(),
@@ -167,6 +176,35 @@ public final class ReplicaLog implements RaftLog {
         return writer.acceptsEntries();
     }
 
+    @Override
+    public boolean hasSpaceForClientEntry(final boolean isReplicated) {
+        return !(isReplicated ? stream.isReserveLow() : stream.isUsingReserve());
+    }
+
+    /**
+     * Limits the time between the first and the last client entry of a file.
+     *
+     * @param spanMs {@link Long#MAX_VALUE} for no limit
+     * @param expiredBeforeMs older entries begin no new file: they are about to be trimmed
+     */
+    public void limitFileSpan(final long spanMs, final long expiredBeforeMs) {
+        rolls.limitSpan(spanMs, expiredBeforeMs);
+    }
+
+    /** Begins a new file if the log can't begin with the current one, so that the files so far can be deleted sooner. */
+    public void rollIfUnusable() {
+        if (rolls.isCurrentFileUnusable()
+                && newestFile() > state.files().oldest()
+                && state.commitIndex() >= state.entries().newestFirstIndex()) {
+            writer.rollEarly();
+        }
+    }
+
+    /** Whether a {@code TRIM} to this index would begin a new file, because the current one holds only trimmed data. */
+    public boolean needsNewFile(final long firstIndex) {
+        return rolls.needsNewFile(firstIndex);
+    }
+
     /** Reads this log's entries. */
     public LogReader reader() {
         return reader;
@@ -248,6 +286,12 @@ public final class ReplicaLog implements RaftLog {
         return nextFirstIndex() > state.trimmedBefore().value() || hasFileToDelete();
     }
 
+    /** Whether a trimmed client entry is in a file whose deletion has not begun. */
+    public boolean hasTrimmedEntries() {
+        return state.files().oldest() > oldestOnDisk
+                || lastClientIndexAtMost(Math.max(0, firstIndex() - 1)) > state.baseIndex();
+    }
+
     /** Index of the newest committed entry that has trimmed the log; 0 where that is not known. */
     public long trimIndex() {
         return state.trimmedBefore().index();
@@ -280,22 +324,33 @@ public final class ReplicaLog implements RaftLog {
         return state.entries().firstIndex(file);
     }
 
-    /**
-     * Index of the first entry behind the oldest file, if the last entry in that file is older than this; else of the
-     * first entry there is. The two newest files always stay.
-     */
-    public long beginOfNextFile(final long olderThanMs) {
+    /** First index of the oldest file that may hold an entry of this time or later. All entries before it are older. */
+    public long firstIndexOfFileAt(final long timestampMs) {
+        return state.entries().firstIndex(fileAt(timestampMs));
+    }
+
+    /** The index after the last entry of that file. */
+    public long endIndexOfFileAt(final long timestampMs) {
+        final int file = fileAt(timestampMs);
+        return file == newestFile() ? lastIndex() + 1 : state.entries().firstIndex(file + 1);
+    }
+
+    private int fileAt(final long timestampMs) {
         final LogFiles files = state.files();
-        final int first = firstUntrimmedFile();
-        final boolean goes = first + 2 <= files.newest() && files.lastTimestampMs(first) < olderThanMs;
-        return state.entries().firstIndex(goes ? first + 1 : first);
+        int file = files.oldest();
+        while (file < files.newest() && files.lastTimestampMs(file) < timestampMs) {
+            file++;
+        }
+        return file;
     }
 
     /**
      * Index below which the log must be trimmed so that this many files more can be deleted. More go if the log can't
-     * begin with the next one. Fewer go if it can't begin with any later one. The two newest files always stay.
+     * begin with the next one. Fewer go if it can't begin with any later one. The two newest files stay.
+     *
+     * @param isUrgent whether only the newest file stays, if the log can begin with no other
      */
-    public long beginThatFrees(final int count) {
+    public long beginThatFrees(final int count, final boolean isUrgent) {
         final LogFiles files = state.files();
         final int first = firstUntrimmedFile();
         int begin = first;
@@ -304,7 +359,11 @@ public final class ReplicaLog implements RaftLog {
                 begin = file;
             }
         }
-        return state.entries().firstIndex(begin);
+        final boolean isStuck = begin == first
+                && files.newest() - files.oldest() >= 2
+                && (first == files.oldest() || files.stateOffset(first) == 0);
+        return state.entries()
+                .firstIndex(isUrgent && isStuck && files.stateOffset(files.newest()) > 0 ? files.newest() : begin);
     }
 
     /** The file that holds the first entry that is not trimmed. */
@@ -401,6 +460,11 @@ public final class ReplicaLog implements RaftLog {
     /** Index of the last client entry at or below an index up to {@link #lastIndex()}; 0 if there is none. */
     public long lastClientIndexAtMost(final long index) {
         return state.lastClientIndexAtMost(index);
+    }
+
+    /** The first index at or after this one that holds a client entry; above {@link #lastIndex()} if there is none. */
+    public long nextClientIndex(final long index) {
+        return state.nextClientIndex(index);
     }
 
     /** Bytes that the log's files take, without what is only reserved ahead of the log's end. */

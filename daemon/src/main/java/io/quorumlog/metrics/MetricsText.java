@@ -68,6 +68,7 @@ public final class MetricsText {
         final NodeStatus status = replica.status();
         election(replica, status);
         log(status);
+        retention(replica, status);
         traffic(replica, status);
         single("client_connections", GAUGE, "Clients that are connected.", status.clientConnections());
         single(
@@ -124,6 +125,18 @@ public final class MetricsText {
                 status.commitIndex());
         single("last_client_index", GAUGE, "Index of the last committed entry of a client.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
+    }
+
+    private void retention(final ReplicaFigures replica, final NodeStatus status) {
+        metric("trims_total", COUNTER, "Trims that deleted client entries, by their cause.");
+        for (final TrimCause cause : TrimCause.values()) {
+            labelled("cause", cause, replica.trims()[cause.ordinal()]);
+        }
+        single(
+                "retain_free_bytes",
+                GAUGE,
+                "Free space that retention maintains on this disk; 0 if it does not.",
+                status.retained().agreed().freeBytes());
     }
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {

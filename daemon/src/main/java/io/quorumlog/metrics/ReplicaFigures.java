@@ -7,6 +7,8 @@ import io.quorumlog.session.NodeStatus;
  *
  * @param status what STATUS shows
  * @param isBlank whether this member has no data or lost some, and no leader has brought it up to date yet
+ * @param isCaughtUp whether it has what the leader has committed
+ * @param trims that deleted client entries, in the order of {@link TrimCause}
  * @param leaderChangesTotal how often another member than the last one was seen to lead
  * @param errors replies with an error, by the place of their code in {@code ErrorCounts.CODES}
  * @param commits how long this member's entries took to be committed while it led
@@ -15,6 +17,8 @@ import io.quorumlog.session.NodeStatus;
 public record ReplicaFigures(
         NodeStatus status,
         boolean isBlank,
+        boolean isCaughtUp,
+        long[] trims,
         long leaderChangesTotal,
         long[] errors,
         Histogram.Copy commits,

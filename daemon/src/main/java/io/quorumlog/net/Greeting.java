@@ -1,12 +1,18 @@
 package io.quorumlog.net;
 
 import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.replica.MemberSettings;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes this member's handshake, and decides from the other end's handshake whether to refuse the connection. */
@@ -32,6 +38,8 @@ final class Greeting {
      * @return the frame's length
      */
     int encode(final MutableDirectBuffer buffer, final int offset, final boolean refusesDouble) {
+        final MemberSettings own = replica.settings();
+        final Retained retention = own.retention().get(nodeId);
         handshake
                 .wrapAndEncode(buffer, offset, nodeId, replica.term())
                 .clusterId(replica.clusterIdHigh(), replica.clusterIdLow())
@@ -41,8 +49,35 @@ final class Greeting {
                 .members(memberIds)
                 .levels(replica.speaks(), replica.level())
                 .settings(settings.maxEntryBytes(), settings.electionTimeoutMs(), !settings.fsync())
-                .retention(settings.retainBytes(), settings.retainMs());
+                .retention(retention.bytes(), retention.ms())
+                .extension(own.supports(), own.isNewCluster(), retention.freeBytes());
+        own.retention().forEach((id, peer) -> {
+            if (id != nodeId) {
+                handshake.addPeer(id, peer.bytes(), peer.ms(), peer.freeBytes());
+            }
+        });
         return handshake.frameLength();
+    }
+
+    /** What another member's handshake says about it. */
+    static MemberSettings settingsOf(final Handshake theirs) {
+        final Map<Integer, Retained> retention = new TreeMap<>();
+        for (int i = 0; i < theirs.peerCount(); i++) {
+            retention.put(
+                    theirs.peerId(i),
+                    new Retained(theirs.peerRetainBytes(i), theirs.peerRetainMs(i), theirs.peerRetainFreeBytes(i)));
+        }
+        if (theirs.reportsRetention()) {
+            retention.put(
+                    theirs.from(), new Retained(theirs.retainBytes(), theirs.retainMs(), theirs.retainFreeBytes()));
+        }
+        return new MemberSettings(
+                theirs.isBlank(),
+                TimeUnit.MILLISECONDS.toNanos(theirs.electionTimeoutMs()),
+                theirs.speaks(),
+                theirs.supports(),
+                theirs.isNewCluster(),
+                retention);
     }
 
     /**
@@ -75,13 +110,15 @@ final class Greeting {
         if (foreign != null) {
             return foreign;
         }
-        final String tooOld = replica.levelRefusal(theirs.speaks());
+        final String tooOld = replica.levelRefusal(theirs.speaks(), theirs.supports());
         if (tooOld != null) {
             return tooOld;
         }
         if (theirs.level() > replica.speaks()) {
             return "its cluster is of level " + theirs.level() + ", this member speaks only " + replica.speaks()
-                    + ": start the newer program here";
+                    + (theirs.level() > Level.NEWEST
+                            ? ": start the newer program here"
+                            : ": set max-level=" + theirs.level() + " here, or remove the setting, and restart");
         }
         if (dialed == null && isDouble(theirs.from(), theirs.incarnation())) {
             return "another process is connected as member " + theirs.from() + ", from "

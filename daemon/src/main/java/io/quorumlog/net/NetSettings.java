@@ -16,8 +16,6 @@ import java.util.concurrent.TimeUnit;
  *     address, in digits or as {@code bind}: an address that a name happens to resolve to may not reach the peers.
  * @param electionTimeoutNs the minimum election timeout; the links' own times follow from it
  * @param maxEntryBytes largest payload of an entry
- * @param retainBytes how many bytes of the log this member keeps; 0 for all; other members are told
- * @param retainMs for how long it keeps entries; 0 for ever
  * @param fsync whether entries are flushed before they are acknowledged; other members are told
  * @param spin whether an idle loop polls instead of waiting
  * @param tls how the ports speak TLS
@@ -29,8 +27,7 @@ public record NetSettings(
         boolean pinSource,
         long electionTimeoutNs,
         int maxEntryBytes,
-        long retainBytes,
-        long retainMs,
+
         boolean fsync,
         boolean spin,
         TlsSettings tls) {

@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.agrona.MutableDirectBuffer;
 
@@ -48,15 +47,13 @@ final class PeerConnection extends Connection {
     private long theirClusterHigh;
 
     private long theirClusterLow;
-    private boolean isPeerBlank;
+
     private long theirIncarnation;
     /** The other end's setting; 0 if it has not said. */
     private int theirMaxEntryBytes;
 
     private int theirElectionTimeoutMs;
-    private int theirLevel;
-    private long theirRetainBytes;
-    private long theirRetainMs;
+    private MemberSettings theirSettings;
     private boolean isPeerOnPageCache;
 
     private int theirMaxFrameBytes = Integer.MAX_VALUE;
@@ -134,18 +131,15 @@ final class PeerConnection extends Connection {
 
     /** What the peer said of itself and its settings. */
     MemberSettings theirSettings() {
-        return new MemberSettings(
-                isPeerBlank,
-                TimeUnit.MILLISECONDS.toNanos(theirElectionTimeoutMs),
-                theirLevel,
-                theirRetainBytes,
-                theirRetainMs);
+        return theirSettings;
     }
 
     /** To be called when the cluster's level has risen: a peer that does not speak it can't take part any more. */
     void onLevel() {
-        final String reason = links.replica().levelRefusal(theirLevel);
-        if (stage == Stage.UP && reason != null) {
+        final String reason = stage == Stage.UP
+                ? links.replica().levelRefusal(theirSettings.speaks(), theirSettings.supports())
+                : null;
+        if (reason != null) {
             close("refused: " + reason);
         }
     }
@@ -409,7 +403,7 @@ final class PeerConnection extends Connection {
     }
 
     private void onHandshake(final Handshake handshake) {
-        isPeerBlank = handshake.isBlank();
+
         theirIncarnation = handshake.incarnation();
         if (isDialed) {
             check(handshake);
@@ -443,9 +437,7 @@ final class PeerConnection extends Connection {
             theirMaxFrameBytes = new PeerLimits(largest).maxFrameBytes();
         }
         theirElectionTimeoutMs = handshake.electionTimeoutMs();
-        theirLevel = handshake.speaks();
-        theirRetainBytes = handshake.retainBytes();
-        theirRetainMs = handshake.retainMs();
+        theirSettings = Greeting.settingsOf(handshake);
         isPeerOnPageCache = handshake.isPageCache();
         theirClusterHigh = handshake.clusterIdHigh();
         theirClusterLow = handshake.clusterIdLow();

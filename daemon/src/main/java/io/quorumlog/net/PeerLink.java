@@ -1,6 +1,5 @@
 package io.quorumlog.net;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.replica.MemberSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -241,9 +240,7 @@ final class PeerLink {
         links.clock().onConnection(peer.id(), true);
         settings.onUp(connection.theirElectionTimeoutMs(), connection.isPeerOnPageCache());
         final MemberSettings theirs = connection.theirSettings();
-        if (theirs.speaks() >= Level.RETENTION) {
-            settings.onRetention(theirs);
-        }
+
         links.replica().onPeerGreeting(peer.id(), theirs);
         links.replica().onPeerConnection(peer.id(), true);
     }

@@ -1,6 +1,5 @@
 package io.quorumlog.net;
 
-import io.quorumlog.replica.MemberSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,10 +10,9 @@ final class SettingsLog {
     private final int peer;
     private final int electionTimeoutMs;
     private final boolean fsync;
-    private final long retainBytes;
-    private final long retainMs;
+
     private int saidElectionTimeoutMs;
-    private MemberSettings saidRetention;
+
     private boolean isDurabilitySaid;
 
     /** @param own this member's settings */
@@ -22,8 +20,6 @@ final class SettingsLog {
         this.peer = peer;
         electionTimeoutMs = own.electionTimeoutMs();
         fsync = own.fsync();
-        retainBytes = own.retainBytes();
-        retainMs = own.retainMs();
     }
 
     /** @param theirElectionTimeoutMs 0 if the peer says none of its settings */
@@ -49,29 +45,5 @@ final class SettingsLog {
                     fsync ? "fsync" : "page-cache");
         }
         isDurabilitySaid = isPageCache == fsync;
-    }
-
-    /** @param theirs of a peer that says its settings */
-    void onRetention(final MemberSettings theirs) {
-        final boolean isNews = saidRetention == null
-                || saidRetention.retainBytes() != theirs.retainBytes()
-                || saidRetention.retainMs() != theirs.retainMs();
-        saidRetention = theirs;
-        if (isNews && theirs.retainBytes() != retainBytes) {
-            warnOfRetention("retain-bytes", theirs.retainBytes(), retainBytes);
-        }
-        if (isNews && theirs.retainMs() != retainMs) {
-            warnOfRetention("retain-ms", theirs.retainMs(), retainMs);
-        }
-    }
-
-    private void warnOfRetention(final String setting, final long theirs, final long own) {
-        LOG.warn(
-                "member {} has {}={}, this member {}: the log is trimmed by the more generous of the two; set the same on all"
-                        + " members",
-                peer,
-                setting,
-                theirs,
-                own);
     }
 }

@@ -59,7 +59,10 @@ record HttpAnswers(NodeMetrics metrics, long electionTimeoutMs) implements Funct
         final boolean hasLeader = status.leaderId() != 0
                 && status.leaderContactMs() != NodeStatus.NEVER
                 && status.leaderContactMs() <= LEADERLESS_TIMEOUTS * electionTimeoutMs;
-        return hasLeader ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "no leader");
+        if (!hasLeader) {
+            return Reply.text(UNAVAILABLE, "no leader");
+        }
+        return figures.replica().isCaughtUp() ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "catching up");
     }
 
     private Reply standsStill() {

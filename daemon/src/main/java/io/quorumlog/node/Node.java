@@ -1,8 +1,8 @@
 package io.quorumlog.node;
 
 import io.quorumlog.codec.peer.PeerLimits;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.DamagedLogException;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
@@ -14,6 +14,7 @@ import io.quorumlog.net.NetSettings;
 import io.quorumlog.net.TlsSettings;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.Surroundings;
@@ -24,6 +25,7 @@ import io.quorumlog.store.FlushThread;
 import io.quorumlog.store.LogDirectory;
 import io.quorumlog.store.NoSpaceException;
 import io.quorumlog.store.OpenedLog;
+import io.quorumlog.store.ReserveMode;
 import io.quorumlog.store.Scrub;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -195,7 +197,8 @@ final class Node {
             }
             keepNativeLibraryIn(config.dataDir());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
-            try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes);
+            final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
+            try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve);
                     Scrub scrub = new Scrub(
                             opened,
                             identity,
@@ -205,13 +208,6 @@ final class Node {
                 LOG.info(opened.recovered().report().summary());
                 if (!opened.recovered().areIndexesRight()) {
                     LOG.warn("a closed file's index is not that of its entries: this log is read whole at each start");
-                }
-                opened.keepFree(config.retained().freeBytes());
-                if (config.retained().bytes() > opened.diskBytes()) {
-                    LOG.warn(
-                            "retain-bytes is {}, but the disk has only {} bytes: the log can't keep so much",
-                            config.retained().bytes(),
-                            opened.diskBytes());
                 }
                 scrub.start();
                 runUntilStopped(opened, identity, events, trace);
@@ -340,8 +336,6 @@ final class Node {
                 config.isBindNamed() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
                 config.maxEntryBytes(),
-                config.retained().bytes(),
-                config.retained().ms(),
                 config.isFsync(),
                 config.isSpinning(),
                 tls);
@@ -384,7 +378,7 @@ final class Node {
             if (repaired != null) {
                 LOG.warn(repaired);
             }
-            warnOfLevel(log);
+            RetentionLogger.onStart(config, log, opened.disk());
             final String believed = OriginText.of(opened, config.cluster().ids().length);
             if (believed != null) {
                 LOG.info(believed);
@@ -396,19 +390,6 @@ final class Node {
                 end.withError(inDirectory(opened.verifyAtNextStart(wrong)));
             }
             fail(t);
-        }
-    }
-
-    /** Says that the settings that trim the log do nothing yet. */
-    private void warnOfLevel(final ReplicaLog log) {
-        if (config.retained().isLimited() && log.lastIndex() > 0 && log.level() < Level.RETENTION) {
-            LOG.warn(
-                    "the cluster is of level {}: no entry goes by retain-bytes, retain-ms or retain-free-bytes before it is of"
-                            + " level {}. It rises a day after all members can; the command LEVEL {} raises it at once, and"
-                            + " ends the way back to the older program",
-                    log.level(),
-                    Level.RETENTION,
-                    Level.RETENTION);
         }
     }
 
@@ -426,6 +407,9 @@ final class Node {
                 new LoopSurroundings(
                         events,
                         flushThread,
+                        opened.disk(),
+                        () -> onFlushFailure(opened.diskFull()),
+                        new PeersFile(config.dataDir()),
                         users,
                         new MetricsWriter(metrics::text, events::wakeUp),
                         new RoleLog(),
@@ -532,6 +516,9 @@ final class Node {
     private record LoopSurroundings(
             EventLoop events,
             FlushThread flushThread,
+            DiskSpace diskSpace,
+            Runnable stopForFullDisk,
+            PeersFile peers,
             UsersWatch users,
             MetricsWriter metricsWriter,
             RoleLog roles,
@@ -563,13 +550,33 @@ final class Node {
         }
 
         @Override
-        public boolean isDiskShort() {
-            return flushThread.isDiskShort();
+        public void onDiskFull() {
+            stopForFullDisk.run();
         }
 
         @Override
-        public long diskFreeBytes() {
-            return flushThread.diskFreeBytes();
+        public KnownPeers knownPeers() {
+            return peers.read();
+        }
+
+        @Override
+        public void save(final KnownPeers known) {
+            peers.save(known);
+        }
+
+        @Override
+        public void onTrim(final String report) {
+            LOG.info(report);
+        }
+
+        @Override
+        public void onRetentionWarning(final String text) {
+            LOG.warn(text);
+        }
+
+        @Override
+        public void onRetentionError(final String text) {
+            LOG.error(text);
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.quorumlog.session.Guard;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param electionTimeoutMs minimum election timeout; at least twice {@code heartbeatMs}
  * @param maxEntryBytes largest payload
  * @param retained what of the log is kept
+ * @param warnings about values that are allowed, but probably not meant
  * @param maxLevel the highest level to which this member agrees
  * @param http where probes and Prometheus are answered; null: nowhere
  * @param tls how the ports speak TLS
@@ -54,6 +56,7 @@ record NodeConfig(
         int electionTimeoutMs,
         int maxEntryBytes,
         ReplicaConfig.Retained retained,
+        List<String> warnings,
         int maxLevel,
         HostPort http,
         Tls tls,
@@ -81,6 +84,10 @@ record NodeConfig(
     static final long LEAST_RETAIN_BYTES = 128L << 20;
 
     static final long LEAST_RETAIN_MS = 60_000;
+
+    // A smaller number without a unit was probably meant in another unit.
+    private static final long PLAUSIBLE_RETAIN_MS = 3_600_000;
+    private static final long PLAUSIBLE_FREE_BYTES = 64L << 20;
 
     /** How the program is called: from the archive that the build makes, or from a clone. */
     private static final String COMMAND = System.getProperty("java.class.path").endsWith("lib/quorumlog-daemon.jar")
@@ -252,8 +259,9 @@ record NodeConfig(
                         .orElseThrow();
                 throw wrong(Setting.NODE_ID, "is not among the members of cluster; allowed here: " + ids);
             }
-            final int heartbeatMs = number(Setting.HEARTBEAT_MS, 1, MAX_HEARTBEAT_MS);
-            final int electionTimeoutMs = number(Setting.ELECTION_TIMEOUT_MS, 2, MAX_ELECTION_TIMEOUT_MS);
+            final int heartbeatMs = number(Setting.HEARTBEAT_MS, Units.DURATION, 1, MAX_HEARTBEAT_MS);
+            final int electionTimeoutMs =
+                    number(Setting.ELECTION_TIMEOUT_MS, Units.DURATION, 2, MAX_ELECTION_TIMEOUT_MS);
             if (electionTimeoutMs < 2 * heartbeatMs) {
                 throw wrong(
                         Setting.ELECTION_TIMEOUT_MS,
@@ -271,11 +279,12 @@ record NodeConfig(
                     choice(Setting.DURABILITY, "fsync", "page-cache") == 0,
                     heartbeatMs,
                     electionTimeoutMs,
-                    number(Setting.MAX_ENTRY_BYTES, 1, LogRecord.MAX_PAYLOAD_BYTES),
+                    number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),
                     new ReplicaConfig.Retained(
-                            limit(Setting.RETAIN_BYTES, LEAST_RETAIN_BYTES),
-                            limit(Setting.RETAIN_MS, LEAST_RETAIN_MS),
-                            limit(Setting.RETAIN_FREE_BYTES, 1)),
+                            limit(Setting.RETAIN_BYTES, Units.SIZE, LEAST_RETAIN_BYTES),
+                            limit(Setting.RETAIN_MS, Units.DURATION, LEAST_RETAIN_MS),
+                            limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),
+                    warnings(),
                     number(Setting.MAX_LEVEL, Level.FIRST, Level.NEWEST),
                     http(self),
                     tls(),
@@ -296,7 +305,14 @@ record NodeConfig(
         }
 
         private int number(final Setting setting, final int min, final int max) {
-            final long number = WholeNumber.parse(required(setting));
+            return inRange(setting, WholeNumber.parse(required(setting)), min, max);
+        }
+
+        private int number(final Setting setting, final Units units, final int min, final int max) {
+            return inRange(setting, units.parse(required(setting)), min, max);
+        }
+
+        private int inRange(final Setting setting, final long number, final int min, final int max) {
             if (number < min || number > max) {
                 throw wrong(setting, "must be a whole number from " + min + " to " + max);
             }
@@ -304,12 +320,30 @@ record NodeConfig(
         }
 
         /** A number that is 0 where there is no limit. */
-        private long limit(final Setting setting, final long least) {
-            final long number = WholeNumber.parse(required(setting));
+        private long limit(final Setting setting, final Units units, final long least) {
+            final long number = units.parse(required(setting));
             if (number != 0 && number < least) {
-                throw wrong(setting, "must be 0, or a whole number of at least " + least);
+                throw wrong(
+                        setting,
+                        "must be 0, or a whole number of at least " + least + ", or " + units.example()
+                                + " that is no smaller");
             }
             return number;
+        }
+
+        private List<String> warnings() {
+            final List<String> warnings = new ArrayList<>();
+            final long ms = WholeNumber.parse(required(Setting.RETAIN_MS));
+            if (ms > 0 && ms < PLAUSIBLE_RETAIN_MS) {
+                warnings.add("retain-ms=" + ms + " is only " + ms / 1000 + " seconds; if you meant another unit, write "
+                        + Units.DURATION.example());
+            }
+            final long bytes = WholeNumber.parse(required(Setting.RETAIN_FREE_BYTES));
+            if (bytes > 0 && bytes < PLAUSIBLE_FREE_BYTES) {
+                warnings.add("retain-free-bytes=" + bytes + " is only " + bytes
+                        + " bytes; if you meant another unit, write " + Units.SIZE.example());
+            }
+            return warnings;
         }
 
         /** @return the value's place among those that are allowed */

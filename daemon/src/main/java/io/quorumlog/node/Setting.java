@@ -32,12 +32,13 @@ enum Setting {
     RETAIN_BYTES(
             "BYTES",
             "0",
-            "the oldest entries go when the log takes more than this; at least 134217728 (0: the log keeps all)"),
-    RETAIN_MS("MS", "0", "entries go when they are older than this; at least 60000 (0: they stay for ever)"),
+            "deletes the oldest entries when the log is larger, such as 10GB or 10GiB; at least 128MiB (0: off)"),
+    RETAIN_MS("MS", "0", "deletes entries that are older, such as 12h or 7d; at least 1m (0: off)"),
     RETAIN_FREE_BYTES(
             "BYTES",
             "0",
-            "the oldest entries go when the disk of any member has less than this free (0: a full disk costs no entries)"),
+            "deletes the oldest entries when the disk of any member has less free space, such as 5GB; must be set on all"
+                    + " members (0: off)"),
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),

@@ -6,6 +6,7 @@ import io.quorumlog.codec.peer.EntryBatch;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 
 /**
  * Follows a leader, or waits for one. Its answers are derived from state when they may leave, never queued: what it
@@ -157,7 +158,7 @@ final class Follower extends Role {
                 continue; // It was trimmed, so it was committed.
             }
             if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
-                if (!raft.hasRoom()) {
+                if (!raft.hasRoom() || entry.kind() == RecordKind.CLIENT && !log.hasSpaceForClientEntry(true)) {
                     return index;
                 }
                 if (!entry.isIntact(crc)) {

@@ -112,7 +112,7 @@ final class Leader extends Role {
 
     /** Whether a client's entry would be taken now. */
     boolean acceptsProposals() {
-        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES);
+        return acceptsWithin(RaftLimits.UNCOMMITTED_BYTES) && log.hasSpaceForClientEntry(false);
     }
 
     /** Likewise for an entry of the cluster's own. Busy clients must not keep out the entry that trims the log. */

@@ -46,6 +46,15 @@ public interface RaftLog {
     boolean acceptsEntries();
 
     /**
+     * Whether a client entry may use disk space. On a full disk, the remaining space is for the entries that trim the log.
+     *
+     * @param isReplicated true on a follower, which needs the client entries before such an entry
+     */
+    default boolean hasSpaceForClientEntry(final boolean isReplicated) {
+        return true;
+    }
+
+    /**
      * Whether this member has lost entries that it may have acknowledged, and no leader has brought it up to date
      * since. Such a member is blank.
      */

@@ -8,17 +8,21 @@ import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.session.LevelWords;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The cluster's {@link Level}: what each member speaks, and when a leader raises the level. It rises by itself to what
- * all members have spoken for a day, so that who finds a fault soon after an upgrade can still go back.
+ * all members have spoken for a day, so that an operator who finds a fault soon after an upgrade can still downgrade.
+ * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level.
  */
 final class Levels {
     private final ReplicaConfig config;
     private final ReplicaLog log;
+    private final PeerSettings peers;
     private final int self;
     private final int[] speaks; // by member, but for this one
+    private final int[] supports;
     private final boolean[] connected;
     /** By member: since when it has spoken the newest level that it was ever heard to speak without a step back. */
     private final long[] sinceNs;
@@ -30,12 +34,19 @@ final class Levels {
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES]);
 
     /** @param identity becomes the first entry of a cluster that this member would found now */
-    Levels(final ReplicaConfig config, final ReplicaLog log, final UnsafeBuffer identity, final long nowNs) {
+    Levels(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final PeerSettings peers,
+            final UnsafeBuffer identity,
+            final long nowNs) {
         this.config = config;
         this.log = log;
+        this.peers = peers;
         this.identity = identity;
         self = config.slotOf(config.memberId());
         speaks = new int[config.members().size()];
+        supports = new int[speaks.length];
         connected = new boolean[speaks.length];
         sinceNs = new long[speaks.length];
         connected[self] = true;
@@ -53,8 +64,42 @@ final class Levels {
         return member == config.memberId() ? ownLevel() : speaks[config.slotOf(member)];
     }
 
-    void onGreeting(final int member, final int level, final long nowNs) {
+    /** The newest level of a member's version, as it said when it was connected last; 0 if it never was. */
+    int supports(final int member) {
+        return member == config.memberId() ? Level.NEWEST : supports[config.slotOf(member)];
+    }
+
+    /** A member that does not agree to the level that retention needs, this one first; 0 if none is known. */
+    int blockingMember() {
+        if (ownLevel() < Level.RETENTION) {
+            return config.memberId();
+        }
+        for (int slot = 0; slot < speaks.length; slot++) {
+            if (speaks[slot] != 0 && speaks[slot] < Level.RETENTION) {
+                return config.members().get(slot).id();
+            }
+        }
+        return 0;
+    }
+
+    /** What an operator must do so that retention can work. */
+    String howToRaise() {
+        final int member = blockingMember();
+        if (member != 0) {
+            return "Member " + member + " allows only level " + speaks(member) + ": "
+                    + LevelWords.remedy(supports(member), Level.RETENTION);
+        }
+        return (peers.isNewCluster()
+                        ? "The level rises as soon as all members are connected"
+                        : "The level rises a day after all members allow it")
+                + ". If all connected members allow it, the command LEVEL " + Level.RETENTION
+                + " raises it at once, and rules out a downgrade";
+    }
+
+    void onGreeting(final int member, final MemberSettings settings, final long nowNs) {
         final int slot = config.slotOf(member);
+        final int level = settings.speaks();
+        supports[slot] = settings.supports();
         if (level != speaks[slot]) {
             speaks[slot] = level;
             sinceNs[slot] = nowNs;
@@ -104,6 +149,9 @@ final class Levels {
         if (!areAllConnected() || spokenByAll() <= log.nextLevel()) {
             return -1;
         }
+        if (peers.isNewCluster()) {
+            return 0;
+        }
         long latestNs = sinceNs[0];
         for (final long each : sinceNs) {
             latestNs = Math.max(latestNs, each);
@@ -112,13 +160,20 @@ final class Levels {
     }
 
     /** Raises the level if that is due and this member leads. Costs next to nothing otherwise. */
-    void onTurn(final Raft raft, final long nowNs) {
+    void onTurn(final Raft raft, final Retention retention, final long nowNs) {
         if (nowNs >= nextLookNs) {
             nextLookNs = nowNs + config.heartbeatNs();
             if (raft.role() == RoleKind.LEADER && risesInNs(nowNs) == 0) {
                 raise(raft, spokenByAll());
+            } else if (raft.role() == RoleKind.LEADER && isRetentionLevelAllowed() && retention.isSpaceUrgent()) {
+                raise(raft, Level.RETENTION);
             }
         }
+    }
+
+    /** Whether the level is too low for retention, and no member is known to object to raising it. */
+    private boolean isRetentionLevelAllowed() {
+        return log.nextLevel() < Level.RETENTION && Math.min(ownLevel(), peers.lowestLevel()) >= Level.RETENTION;
     }
 
     /**

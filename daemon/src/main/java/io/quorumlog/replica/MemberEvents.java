@@ -55,6 +55,11 @@ public final class MemberEvents {
         recent.add(surroundings.epochMicros(), text);
     }
 
+    void onTrim(final String report) {
+        note(report);
+        surroundings.onTrim(report);
+    }
+
     void onConnection(final int member, final boolean up) {
         note("peer=" + member + " connected=" + (up ? "yes" : "no"));
     }

@@ -1,12 +1,22 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import java.util.Map;
+
 /**
- * What another member says of itself and its settings when a connection begins.
+ * What a member says about itself and its settings when a connection begins.
  *
  * @param blank whether its disk was empty or has lost entries, and no leader has brought it up to date since
  * @param electionTimeoutNs 0 if it does not say
  * @param speaks the highest {@link io.quorumlog.codec.record.Level} to which it agrees
- * @param retainBytes its {@code retain-bytes}; 0 keeps all
- * @param retainMs its {@code retain-ms}; 0 keeps all
+ * @param supports the highest level of its version; above {@code speaks} if {@code max-level} holds it back
+ * @param isNewCluster as {@link KnownPeers#isNewCluster()}
+ * @param retention by member ID: its own retention settings, unless its version has none, and those it has learned
  */
-public record MemberSettings(boolean blank, long electionTimeoutNs, int speaks, long retainBytes, long retainMs) {}
+public record MemberSettings(
+        boolean blank,
+        long electionTimeoutNs,
+        int speaks,
+        int supports,
+        boolean isNewCluster,
+        Map<Integer, Retained> retention) {}

@@ -8,6 +8,7 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ClusterIdentity;
@@ -18,6 +19,7 @@ import io.quorumlog.raft.ElectionTimeouts;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.session.LevelWords;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import java.util.Arrays;
@@ -51,9 +53,13 @@ public final class Replica implements ReplicaPort {
     private final ReplicaCommands commands;
     private final Sessions sessions;
     private final ReplicaMeasures measures;
+    private final PeerSettings peers;
     private final Levels levels;
     private final Retention retention;
     private final TrimmedFiles trimmedFiles;
+    private final TrimHistory trims;
+    private final RetentionWarnings warnings;
+    private final CatchUp catchUp;
     private long nowNs;
     private long wallMs;
     private long seenSeq;
@@ -80,9 +86,14 @@ public final class Replica implements ReplicaPort {
         this.nowNs = nowNs;
         final PeerLimits limits = new PeerLimits(config.maxEntryBytes());
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
-        levels = new Levels(config, log, identity, nowNs);
-        retention = new Retention(config, log, surroundings, nowNs);
-        trimmedFiles = new TrimmedFiles(config, log, surroundings, nowNs);
+        events = new MemberEvents(config.memberId(), log, surroundings);
+        peers = new PeerSettings(config, log, surroundings);
+        levels = new Levels(config, log, peers, identity, nowNs);
+        trims = new TrimHistory(log, events::onTrim);
+        retention = new Retention(config, log, surroundings, peers, trims, nowNs);
+        trimmedFiles = new TrimmedFiles(config, log, surroundings, retention.disks());
+        warnings = new RetentionWarnings(config, log, surroundings, peers, levels, retention, trimmedFiles, nowNs);
+        catchUp = new CatchUp(log, config.electionTimeoutNs());
         final RaftConfig raftConfig = new RaftConfig(
                 config.memberId(),
                 config.memberIds(),
@@ -93,11 +104,11 @@ public final class Replica implements ReplicaPort {
         trace = traceOutput == null
                 ? new CoreTrace(log)
                 : new ActionTrace(config.memberId(), config.memberIds(), log, traceOutput);
-        events = new MemberEvents(config.memberId(), log, surroundings);
         raft = new Raft(
                 raftConfig,
                 trace.log(),
-                trace.effects(new ReplicaEffects(log, transport, surroundings, events, levels, limits)),
+                trace.effects(
+                        new ReplicaEffects(log, transport, surroundings, events, levels, retention.disks(), limits)),
                 timeouts,
                 log.term(),
                 log.votedFor(),
@@ -143,9 +154,12 @@ public final class Replica implements ReplicaPort {
         } else if (message instanceof StartLog start && start.term() >= raft.term()) {
             checkBegin(from, start);
         } else if (message instanceof AppendReply reply) {
-            retention.onReply(from, reply);
+            retention.disks().onReply(from, reply);
         }
         raft.onMessage(from, message);
+        if (message instanceof AppendEntries entries && entries.term() == raft.term()) {
+            catchUp.onLeaderCommit(raft, entries.leaderCommit(), nowNs);
+        }
     }
 
     /**
@@ -207,8 +221,8 @@ public final class Replica implements ReplicaPort {
     @Override
     public void onPeerGreeting(final int member, final MemberSettings settings) {
         trace.onGreeting(member, settings.blank());
-        levels.onGreeting(member, settings.speaks(), nowNs);
-        retention.onGreeting(member, settings);
+        levels.onGreeting(member, settings, nowNs);
+        peers.onGreeting(member, settings);
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());
     }
 
@@ -217,7 +231,7 @@ public final class Replica implements ReplicaPort {
         trace.onConnection(member, up);
         events.onConnection(member, up);
         levels.onConnection(member, up);
-        retention.onConnection(member, up);
+        retention.disks().forgetReport(member);
         raft.onConnection(member, up);
     }
 
@@ -229,9 +243,11 @@ public final class Replica implements ReplicaPort {
     @Override
     public void fireTimers() {
         raft.fireTimers();
-        levels.onTurn(raft, nowNs);
-        retention.onTurn(raft, nowNs, wallMs);
-        trimmedFiles.onTurn(raft, sessions, nowNs);
+        if (retention.onTurn(raft, nowNs, wallMs)) {
+            trimmedFiles.onTurn(raft, sessions, nowNs);
+            warnings.onTurn(nowNs);
+        }
+        levels.onTurn(raft, retention, nowNs);
         if (nowNs >= markDeadlineNs) {
             markDeadlineNs = Long.MAX_VALUE;
             if (log.isMarkDue()) {
@@ -267,7 +283,8 @@ public final class Replica implements ReplicaPort {
     @Override
     public long deadlineNs() {
         return Math.min(
-                Math.min(raft.deadlineNs(), sessions.deadlineNs()), Math.min(markDeadlineNs, shutdownDeadlineNs));
+                Math.min(raft.deadlineNs(), sessions.deadlineNs()),
+                Math.min(retention.deadlineNs(), Math.min(markDeadlineNs, shutdownDeadlineNs)));
     }
 
     // What the driver asks.
@@ -279,7 +296,8 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public ReplicaFigures figures() {
-        return measures.figures(commands.status(), sessions.errorsTotal());
+        return measures.figures(
+                commands.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions.errorsTotal());
     }
 
     @Override
@@ -340,6 +358,12 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
+    public MemberSettings settings() {
+        return new MemberSettings(
+                isBlank(), config.electionTimeoutNs(), speaks(), Level.NEWEST, peers.isNewCluster(), peers.all());
+    }
+
+    @Override
     public int speaks() {
         return levels.ownLevel();
     }
@@ -350,12 +374,12 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
-    public String levelRefusal(final int speaks) {
+    public String levelRefusal(final int speaks, final int supports) {
         return speaks >= log.level()
                 ? null
                 : "it speaks level " + speaks + ", this cluster is of level " + log.level()
                         + (log.levelIndex() > 0 ? " since entry " + log.levelIndex() : "")
-                        + ": start the newer program there";
+                        + ": " + LevelWords.remedy(supports, log.level());
     }
 
     @Override
@@ -372,6 +396,8 @@ public final class Replica implements ReplicaPort {
 
     /** Hands leadership to the most up-to-date follower, if this member leads and has one. */
     public void beginShutdown() {
+        trims.onTurn(raft.leaderId(), nowNs);
+        trims.flush();
         final int successor = raft.mostUpToDateFollower();
         shutdownDeadlineNs = nowNs;
         if (successor != Raft.NONE && raft.transferLeadership(successor) == null) {

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.NodeStatus;
@@ -80,7 +81,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long trim(final long firstIndex) {
-        return answerOf(retention.trim(raft, firstIndex));
+        return answerOf(retention.trim(raft, firstIndex, TrimCause.COMMAND, config.memberId()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.codec.peer.Handshake;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -44,8 +45,8 @@ public record ReplicaConfig(
      * What of the log is kept; 0 keeps all.
      *
      * @param bytes the oldest files go when the log takes more
-     * @param ms files go when their newest entry is older
-     * @param freeBytes the oldest files go when a disk has less free
+     * @param ms entries expire when they are older
+     * @param freeBytes the oldest files go when a disk has less free; {@link Handshake#NOT_REPORTED} by an older member
      */
     public record Retained(long bytes, long ms, long freeBytes) {
         /** Keeps all. */
@@ -53,7 +54,20 @@ public record ReplicaConfig(
 
         /** Whether anything may go by itself. */
         public boolean isLimited() {
-            return bytes != 0 || ms != 0 || freeBytes != 0;
+            return bytes != 0 || ms != 0 || freeBytes > 0;
+        }
+
+        /** For each setting, the value that deletes less. A member that does not report a setting consents. */
+        public Retained mostGenerous(final Retained other) {
+            final boolean isReportedByBoth = freeBytes >= 0 && other.freeBytes >= 0;
+            return new Retained(
+                    mostGenerous(bytes, other.bytes),
+                    mostGenerous(ms, other.ms),
+                    isReportedByBoth ? Math.min(freeBytes, other.freeBytes) : Math.max(freeBytes, other.freeBytes));
+        }
+
+        private static long mostGenerous(final long one, final long other) {
+            return one == 0 || other == 0 ? 0 : Math.max(one, other);
         }
     }
 

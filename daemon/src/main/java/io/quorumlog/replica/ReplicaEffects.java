@@ -19,6 +19,7 @@ final class ReplicaEffects implements RaftEffects {
     private final Surroundings surroundings;
     private final MemberEvents events;
     private final Levels levels;
+    private final DiskPressure disks;
     /** The most bytes of entries in one message: no member takes more. */
     private final int maxEntriesBytes;
 
@@ -31,19 +32,21 @@ final class ReplicaEffects implements RaftEffects {
             final Surroundings surroundings,
             final MemberEvents events,
             final Levels levels,
+            final DiskPressure disks,
             final PeerLimits limits) {
         this.log = log;
         this.transport = transport;
         this.surroundings = surroundings;
         this.events = events;
         this.levels = levels;
+        this.disks = disks;
         maxEntriesBytes = limits.maxFrameBytes() - AppendEntries.LENGTH;
     }
 
     @Override
     public void send(final int to, final PeerMessage message) {
         if (message instanceof AppendReply reply) {
-            reply.diskShort(ShortDisks.needsRoom(log, surroundings));
+            disks.report(reply);
         }
         final int length = message.frameLength();
         final MutableDirectBuffer target = transport.claim(to, length);

@@ -42,8 +42,15 @@ final class ReplicaMeasures {
     }
 
     /** @param errors replies with an error */
-    ReplicaFigures figures(final NodeStatus status, final long[] errors) {
+    ReplicaFigures figures(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
         return new ReplicaFigures(
-                status, raft.isBlank(), leaderChangesTotal, errors, times.commits(), times.acknowledgements());
+                status,
+                raft.isBlank(),
+                isCaughtUp,
+                trims,
+                leaderChangesTotal,
+                errors,
+                times.commits(),
+                times.acknowledgements());
     }
 }

@@ -109,7 +109,10 @@ public interface ReplicaPort {
     int level();
 
     /** Why a member that speaks no higher level can't take part, in words; null if it can. */
-    String levelRefusal(int speaks);
+    String levelRefusal(int speaks, int supports);
+
+    /** What this member says about itself in a handshake. */
+    MemberSettings settings();
 
     /** High half of the cluster's id; 0 until the id is committed, because another one could still take its place. */
     long clusterIdHigh();

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.DamagedLogException;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
@@ -127,14 +128,37 @@ final class ReplicaStatus {
     }
 
     private NodeStatus.Retained retained(final long nowNs) {
-        final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
-        final boolean isHeldByLevel = config.retention().isLimited() && log.level() < Level.RETENTION;
-        final String keptFor = isHeldByLevel ? "level, until LEVEL " + Level.RETENTION : trimmedFiles.keptFor();
+        final ReplicaConfig.Retained own = config.retention();
+        final ReplicaConfig.Retained agreed =
+                log.level() < Level.RETENTION ? ReplicaConfig.Retained.ALL : retention.limits();
+        final DiskSpace disk = surroundings.diskSpace();
         return new NodeStatus.Retained(
-                config.retention().bytes(),
-                config.retention().ms(),
-                surroundings.diskFreeBytes(),
-                keptFor.isEmpty() && isHeldByClock ? "clock" : keptFor);
+                own.bytes(),
+                own.ms(),
+                own.freeBytes(),
+                new NodeStatus.Limits(
+                        agreed.bytes(),
+                        agreed.ms(),
+                        retention.disks().isUnreachable(agreed.freeBytes()) ? 0 : agreed.freeBytes()),
+                log.hasTrimmedEntries() || disk.isDeleting(),
+                disk.freeBytes(),
+                keptFor(nowNs));
+    }
+
+    private String keptFor(final long nowNs) {
+        if (config.retention().isLimited() && log.level() < Level.RETENTION) {
+            final int member = levels.blockingMember();
+            if (member == 0) {
+                return "level, until LEVEL " + Level.RETENTION;
+            }
+            return "level, until member " + member
+                    + (levels.supports(member) >= Level.RETENTION ? " raises its max-level" : " is upgraded");
+        }
+        if (retention.awaitedMember() != 0) {
+            return "settings of member " + retention.awaitedMember();
+        }
+        final boolean isHeldByClock = raft.role() == RoleKind.LEADER && retention.isHeldByClock(nowNs);
+        return trimmedFiles.keptFor().isEmpty() && isHeldByClock ? "clock" : trimmedFiles.keptFor();
     }
 
     /** @param connected a bit for each member */
@@ -150,6 +174,7 @@ final class ReplicaStatus {
                     raft.matchIndex(member.id()),
                     millisSince(raft.lastHeardNs(member.id()), nowNs),
                     levels.speaks(member.id()),
+                    levels.supports(member.id()),
                     surroundings.isEncrypted(member.id())));
         }
         return List.copyOf(all);

@@ -2,145 +2,238 @@ package io.quorumlog.replica;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Decides, on a leader, which of the oldest entries may go: whole files of them, by the settings {@code retain-…}. What
- * it decides is an entry, so that all members refuse the same indexes. Each member deletes its files by itself
- * ({@link TrimmedFiles}).
+ * Decides, on a leader, which of the oldest entries to delete. The decision is an entry, so all members refuse the same
+ * indexes. Each member deletes its own files ({@link TrimmedFiles}).
  *
- * <p>Where members have different settings, the most generous one counts among those that are connected. Otherwise a
- * member that was forgotten at <em>a day</em> would delete everybody's month once it leads.
- *
- * <p>Age goes by the clock, and clocks leap. So by age at most one file a minute goes, and none while the wall clock and
- * the monotonic one disagree on how much time has passed.
+ * <p>Deletion can't be undone, so it needs the consent of every member, connected or not: the most generous value of
+ * each setting applies.
  */
 final class Retention {
-    /** Time between two looks. A short disk goes on filling meanwhile. */
+    /** Time between two checks. A disk that is low on space keeps filling meanwhile. */
     static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Time between two files that go by age. */
-    private static final long AGE_PACE_NS = TimeUnit.MINUTES.toNanos(1);
-    /** The clocks may be this far apart. */
-    private static final long MOST_DRIFT_MS = TimeUnit.MINUTES.toMillis(1);
-    /** The clocks must agree for so long after a leap. */
-    private static final long CALM_NS = TimeUnit.HOURS.toNanos(1);
+    /** How long after its start a member waits for settings that it has never learned. */
+    static final long UNKNOWN_MEMBER_WAIT_NS = TimeUnit.HOURS.toNanos(1);
 
-    private static final long NEVER = Long.MIN_VALUE;
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CLEANUP_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
+    /** How long a member on a full disk waits for a leader to free space before it stops. */
+    private static final long FULL_DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long LONGEST_FILE_LIFE_MS = TimeUnit.DAYS.toMillis(1);
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
-    private final ShortDisks shortDisks;
-    private final boolean[] connected;
-    private final long[] retainBytes;
-    private final long[] retainMs;
+    private final Surroundings surroundings;
+    private final PeerSettings peers;
+    private final DiskPressure disks;
+    private final TrimHistory history;
+    private final Expiry expiry;
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final long startedNs;
 
-    private long nextLookNs;
-    private long agedAtNs = NEVER;
-    private long clockOffsetMs = NEVER;
-    private long leaptAtNs = NEVER;
+    private Retained limits = Retained.ALL;
+    private boolean isWaiting;
+    private long nextCheckNs;
+    private long cleanedFirstIndex;
+    private long cleanupNs;
+    private long fullDiskDeadlineNs;
+    private long watchedFirstIndex;
 
-    Retention(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings, final long nowNs) {
+    Retention(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final Surroundings surroundings,
+            final PeerSettings peers,
+            final TrimHistory history,
+            final long nowNs) {
         this.config = config;
         this.log = log;
-        shortDisks = new ShortDisks(config, log, surroundings, nowNs);
-        connected = new boolean[config.members().size()];
-        retainBytes = new long[connected.length];
-        retainMs = new long[connected.length];
-        nextLookNs = nowNs + EVERY_NS;
+        this.surroundings = surroundings;
+        this.peers = peers;
+        this.history = history;
+        disks = new DiskPressure(config, log, surroundings.diskSpace(), nowNs);
+        expiry = new Expiry(log, nowNs);
+        startedNs = nowNs;
+        nextCheckNs = nowNs + EVERY_NS;
+        fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
+        updateLimits(nowNs);
     }
 
-    void onGreeting(final int member, final MemberSettings settings) {
-        retainBytes[config.slotOf(member)] = settings.retainBytes();
-        retainMs[config.slotOf(member)] = settings.retainMs();
+    DiskPressure disks() {
+        return disks;
     }
 
-    void onConnection(final int member, final boolean up) {
-        connected[config.slotOf(member)] = up;
-        shortDisks.onWord(member, false, 0);
+    /** The limits to which all members have consented. */
+    Retained limits() {
+        return limits;
     }
 
-    void onReply(final int member, final AppendReply reply) {
-        shortDisks.onWord(member, reply.isDiskShort(), reply.matchIndex());
+    /** The member for whose settings retention waits; 0 if there is none. */
+    int awaitedMember() {
+        return isWaiting ? peers.unknownMember() : 0;
     }
 
-    /** Lets a leader trim what need not be kept. Costs next to nothing where nothing is due. */
-    void onTurn(final Raft raft, final long nowNs, final long wallMs) {
-        if (nowNs < nextLookNs) {
-            return;
+    /** Whether {@code retain-ms} ignores the wall clock, because that has jumped. */
+    boolean isHeldByClock(final long nowNs) {
+        return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
+    }
+
+    /** Whether a disk is about to fill, and a size limit would delete entries. */
+    boolean isSpaceUrgent() {
+        return disks.isAnyNearlyFull()
+                && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
+    }
+
+    /** When {@link #onTurn} is due at the latest, however long the heartbeat interval is. */
+    long deadlineNs() {
+        return expiry.isSearching() ? nextCheckNs : nextCheckNs + IDLE_NS;
+    }
+
+    /**
+     * Lets a leader trim what need not be kept. Costs next to nothing where nothing is due.
+     *
+     * @return whether a check was due
+     */
+    boolean onTurn(final Raft raft, final long nowNs, final long wallMs) {
+        if (nowNs < nextCheckNs) {
+            return false;
         }
-        nextLookNs = nowNs + EVERY_NS;
-        watchClock(nowNs, wallMs);
-        if (raft.role() != RoleKind.LEADER || log.level() < Level.RETENTION) {
-            return;
+        nextCheckNs = nowNs + EVERY_NS;
+        expiry.onTime(nowNs, wallMs);
+        history.onTurn(raft.leaderId(), nowNs);
+        if (raft.role() != RoleKind.LEADER) {
+            disks.forgetReports();
+            expiry.cancelSearch();
         }
-        long first = log.firstIndex();
-        final long bytes = mostGenerous(config.retention().bytes(), retainBytes);
-        if (bytes > 0) {
-            first = Math.max(first, log.beginWithin(bytes));
-        }
-        final long ms = mostGenerous(config.retention().ms(), retainMs);
-        if (ms > 0 && !isClockInDoubt(nowNs) && (agedAtNs == NEVER || nowNs - agedAtNs >= AGE_PACE_NS)) {
-            final long begin = log.beginOfNextFile(wallMs - ms);
-            if (begin > first) {
-                first = begin;
-                agedAtNs = nowNs;
+        updateLimits(nowNs);
+        watchFullDisk(raft, nowNs);
+        if (log.level() >= Level.RETENTION) {
+            prepareFiles(wallMs);
+            if (raft.role() == RoleKind.LEADER) {
+                applyLimits(raft, nowNs);
+                cleanUp(raft, nowNs);
             }
         }
-        if (shortDisks.isStepDue()) {
-            first = Math.max(first, shortDisks.step(nowNs));
+        return true;
+    }
+
+    private void updateLimits(final long nowNs) {
+        isWaiting = peers.unknownMember() != 0
+                && peers.mostGenerous().isLimited()
+                && nowNs - startedNs < UNKNOWN_MEMBER_WAIT_NS
+                && !disks.isAnyNearlyFull();
+        limits = isWaiting ? Retained.ALL : peers.mostGenerous();
+        disks.limits(limits);
+    }
+
+    /** A member on a full disk accepts no appends. If nothing can be deleted, it must give way to those with space. */
+    private void watchFullDisk(final Raft raft, final long nowNs) {
+        final DiskSpace disk = surroundings.diskSpace();
+        // A leader holds up all appends, so routine trims that free no file do not keep it running.
+        final boolean isTrimming =
+                log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || expiry.hasBacklog());
+        watchedFirstIndex = log.firstIndex();
+        if (isTrimming || disk.isDeleting() || !disk.isUsingReserve() || raft.leaderId() == Raft.NONE) {
+            fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
+        } else if (nowNs >= fullDiskDeadlineNs) {
+            fullDiskDeadlineNs = Long.MAX_VALUE;
+            if (raft.role() != RoleKind.LEADER && !log.hasSpaceForClientEntry(true)) {
+                surroundings.onRetentionWarning(
+                        "this member has no space for the entries that precede the next trim. Free"
+                                + " some space; or, if all other members are running and up to date, wipe this member");
+            }
+            surroundings.onDiskFull();
         }
-        final long trimmed = Math.min(first, raft.commitIndex() + 1);
-        if (trimmed > Math.max(log.firstIndex(), log.nextFirstIndex())) {
-            trim(raft, trimmed);
+    }
+
+    /** Every member cuts its log into files that the limits can delete in time. */
+    private void prepareFiles(final long wallMs) {
+        final long ms = limits.ms();
+        log.limitFileSpan(ms == 0 ? Long.MAX_VALUE : Math.min(ms, LONGEST_FILE_LIFE_MS) / 2, wallMs - ms);
+        if (limits.isLimited()) {
+            log.rollIfUnusable();
+        }
+    }
+
+    private void applyLimits(final Raft raft, final long nowNs) {
+        if (limits.bytes() > 0) {
+            final long first = log.beginWithin(limits.bytes());
+            if (isNew(raft, first)) {
+                trim(raft, first, TrimCause.RETAIN_BYTES, peers.memberThatSets(Retained::bytes));
+            }
+        }
+        final long unexpired = expiry.poll(limits.ms(), raft.commitIndex(), nowNs);
+        if (isNew(raft, unexpired)) {
+            trim(raft, unexpired, TrimCause.RETAIN_MS, peers.memberThatSets(Retained::ms));
+        }
+        final int lowOnSpace = disks.memberBelowFreeBytes();
+        final int overLimit = disks.memberOverSizeLimit();
+        if (lowOnSpace != 0 || overLimit != 0) {
+            final long first = lowOnSpace != 0 ? disks.step(nowNs) : log.beginThatFrees(1, true);
+            if (isNew(raft, first)) {
+                trim(
+                        raft,
+                        first,
+                        lowOnSpace != 0 ? TrimCause.RETAIN_FREE_BYTES : TrimCause.RETAIN_BYTES,
+                        lowOnSpace != 0 ? lowOnSpace : overLimit);
+            }
+        }
+    }
+
+    private boolean isNew(final Raft raft, final long first) {
+        return Math.min(first, raft.commitIndex() + 1) > Math.max(log.firstIndex(), log.nextFirstIndex());
+    }
+
+    /**
+     * A file can be deleted only when all its entries are trimmed, including the cluster's own. So after a trim, this
+     * also trims those that precede the first client entry. That deletes nothing that a client can read.
+     */
+    private void cleanUp(final Raft raft, final long nowNs) {
+        final long first = log.nextFirstIndex();
+        if (first != cleanedFirstIndex) {
+            cleanedFirstIndex = first;
+            cleanupNs = nowNs + CLEANUP_DELAY_NS;
+        }
+        if (nowNs < cleanupNs || first <= 1 || first != log.firstIndex()) {
+            return;
+        }
+        cleanupNs = nowNs + CLEANUP_DELAY_NS;
+        final long next = log.nextClientIndex(first);
+        // A TRIM entry can't trim itself. If it is the first entry, another one would change nothing.
+        if (next > first && next <= raft.commitIndex() + 1 && (log.trimIndex() > first || log.needsNewFile(next))) {
+            propose(raft, next);
         }
     }
 
     /**
-     * Appends the entry that lets all below an index go.
+     * Appends the entry that trims all committed entries below an index.
      *
+     * @param member whose setting or disk is the cause
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
-    long trim(final Raft raft, final long firstIndex) {
+    long trim(final Raft raft, final long firstIndex, final TrimCause cause, final int member) {
+        final long first = Math.min(firstIndex, raft.commitIndex() + 1);
+        final long index = propose(raft, first);
+        if (index != Raft.NOT_ACCEPTED) {
+            history.onProposed(first, cause, member);
+        }
+        return index;
+    }
+
+    private long propose(final Raft raft, final long firstIndex) {
         payload.putLong(0, firstIndex, LITTLE_ENDIAN);
         return raft.proposeOwn(RecordKind.TRIM, payload, 0, Long.BYTES);
-    }
-
-    /** Whether files don't go by age, because the wall clock has leapt. */
-    boolean isClockInDoubt(final long nowNs) {
-        return leaptAtNs != NEVER && nowNs - leaptAtNs < CALM_NS;
-    }
-
-    /** Whether a leader would let files go by age, but for its clock. */
-    boolean isHeldByClock(final long nowNs) {
-        return isClockInDoubt(nowNs) && mostGenerous(config.retention().ms(), retainMs) > 0;
-    }
-
-    private void watchClock(final long nowNs, final long wallMs) {
-        final long offsetMs = wallMs - TimeUnit.NANOSECONDS.toMillis(nowNs);
-        if (clockOffsetMs != NEVER && Math.abs(offsetMs - clockOffsetMs) > MOST_DRIFT_MS) {
-            leaptAtNs = nowNs;
-        }
-        if (clockOffsetMs == NEVER || leaptAtNs == nowNs) {
-            clockOffsetMs = offsetMs;
-        }
-    }
-
-    /** 0 keeps all, so it is the most generous. */
-    private long mostGenerous(final long own, final long[] others) {
-        long most = own;
-        for (int slot = 0; slot < connected.length; slot++) {
-            if (connected[slot]) {
-                most = most == 0 || others[slot] == 0 ? 0 : Math.max(most, others[slot]);
-            }
-        }
-        return most;
     }
 }

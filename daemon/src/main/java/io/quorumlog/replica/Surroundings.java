@@ -1,8 +1,8 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Guard;
-import io.quorumlog.session.NodeStatus;
 import io.quorumlog.session.PendingText;
 
 /**
@@ -24,13 +24,28 @@ public interface Surroundings {
     /** Flushes of the log since the start. */
     long flushesTotal();
 
-    /** Whether the disk has less free than {@code retain-free-bytes}. */
-    boolean isDiskShort();
+    /** The disk that holds the log. */
+    DiskSpace diskSpace();
 
-    /** Free bytes where the log is; {@link NodeStatus#UNKNOWN} while nobody has looked. */
-    default long diskFreeBytes() {
-        return NodeStatus.UNKNOWN;
+    /** The disk is full, and retention has freed nothing: the node is to stop. */
+    default void onDiskFull() {}
+
+    /** What was last {@linkplain #save saved}. Asked once, at the start. */
+    default KnownPeers knownPeers() {
+        return KnownPeers.NONE;
     }
+
+    /** Stores what is known of the other members. Must not block. */
+    default void save(final KnownPeers known) {}
+
+    /** Entries have been trimmed; {@code report} says which and why. */
+    default void onTrim(final String report) {}
+
+    /** A retention setting does not do what it says. */
+    default void onRetentionWarning(final String text) {}
+
+    /** A retention setting can't work. */
+    default void onRetentionError(final String text) {}
 
     /** Microseconds since 1970, at the moment of the call. */
     long epochMicros();

@@ -8,32 +8,41 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a member's files go whose entries are all trimmed, but not under a client that is being sent one of them, nor
- * under a follower that nearly has them. That is a courtesy with an end: one that takes nothing for long is cut off, and
- * a follower that loses the race begins where the log begins. While the disk is short, no file waits for a follower,
- * and for a client only a moment.
+ * under a follower that nearly has them. The wait is bounded, so that trimmed data leaves the disk within a minute: then
+ * the client is disconnected, and the follower restarts its log at the leader's first entry. While the disk is low on
+ * space, no file waits for a follower, and for a client only a moment.
  */
 final class TrimmedFiles {
-    /** A follower counts for so long. */
-    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(5);
+    /** Longest wait for followers and clients together. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(45);
     /** On a short disk, a client has so long to take its reply. */
     private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final String READER = "reader";
+    private static final String LATER_FILES = "later files";
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
     private final Surroundings surroundings;
-    private long nextLookNs;
+    private final DiskPressure disks;
     private long waitsSinceNs = NOT_WAITING;
     private long readSinceNs;
     private String keptFor = "";
 
-    TrimmedFiles(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings, final long nowNs) {
+    TrimmedFiles(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final Surroundings surroundings,
+            final DiskPressure disks) {
         this.config = config;
         this.log = log;
         this.surroundings = surroundings;
-        nextLookNs = nowNs + Retention.EVERY_NS;
+        this.disks = disks;
+    }
+
+    boolean waitsForLaterFiles() {
+        return keptFor.equals(LATER_FILES);
     }
 
     /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
@@ -42,20 +51,18 @@ final class TrimmedFiles {
     }
 
     void onTurn(final Raft raft, final Sessions sessions, final long nowNs) {
-        if (nowNs < nextLookNs) {
-            return;
-        }
-        nextLookNs = nowNs + Retention.EVERY_NS;
+
         if (!log.hasFileToDelete()) {
-            keptFor = log.hasTrimmedFile() ? "later files" : "";
+            keptFor = log.hasTrimmedFile() ? LATER_FILES : "";
             waitsSinceNs = NOT_WAITING;
             return;
         }
         final long read = sessions.lowestIndexBeingWritten();
-        final int near = raft.role() == RoleKind.LEADER && !surroundings.isDiskShort() ? nearMember(raft, nowNs) : 0;
-        waitsSinceNs = near == 0 ? NOT_WAITING : waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
-        final boolean isPatient = near != 0 && nowNs - waitsSinceNs < PATIENCE_NS;
-        final long needed = Math.min(read, isPatient ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
+        final boolean isLowOnSpace = disks.isNearlyFull() || disks.isBelowFreeBytes();
+        waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
+        final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
+        final int near = raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace ? nearMember(raft, nowNs) : 0;
+        final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
         log.dropTrimmed(needed);
         // If not, they are there only for a moment, until a start would know what is trimmed.
         final boolean isKept = log.hasFileToDelete() && needed < log.firstIndex();
@@ -64,7 +71,7 @@ final class TrimmedFiles {
         }
         keptFor = !isKept ? "" : read == needed ? READER : "member " + near;
         if (isKept) {
-            sessions.cutOffReaders(log.firstIndex(), surroundings.isDiskShort() && nowNs - readSinceNs >= MOMENT_NS);
+            sessions.cutOffReaders(log.firstIndex(), (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
         }
     }
 

@@ -5,8 +5,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Says why the cluster's {@link Level} is what it is, and what raises it. */
-final class LevelWords {
+public final class LevelWords {
     private LevelWords() {}
+
+    /**
+     * What an operator must do about a member that does not agree to a level.
+     *
+     * @param supports the newest level of that member's version
+     */
+    public static String remedy(final int supports, final long needed) {
+        return supports >= needed
+                ? "set max-level=" + needed + " on that member, or remove the setting, and restart it"
+                : "start the newer program there";
+    }
 
     /** The highest level that all connected members speak, this node among them. */
     static int spokenByConnected(final NodeStatus status) {
@@ -26,7 +37,7 @@ final class LevelWords {
     private static String obstacle(final NodeStatus status, final int needed) {
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, needed));
         if (older != null) {
-            return "member " + older.id() + " speaks only " + older.speaks();
+            return "member " + older.id() + " speaks only " + older.speaks() + ": " + remedy(older.supports(), needed);
         }
         if (status.level().next() >= needed) {
             return "it is being raised; repeat this in a moment";
@@ -52,8 +63,8 @@ final class LevelWords {
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, wanted));
         return older == null
                 ? null
-                : "ERR member " + older.id() + " speaks only " + older.speaks()
-                        + ": start the newer program there, or raise its max-level";
+                : "ERR member " + older.id() + " speaks only " + older.speaks() + ": "
+                        + remedy(older.supports(), wanted);
     }
 
     private static boolean isConnectedWithout(final NodeStatus.Member member, final long level) {

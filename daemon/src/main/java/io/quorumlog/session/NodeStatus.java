@@ -60,10 +60,23 @@ public record NodeStatus(
      *
      * @param bytes the setting {@code retain-bytes}; 0 keeps all
      * @param ms the setting {@code retain-ms}; 0 keeps all
+     * @param freeBytes the setting {@code retain-free-bytes}; 0 is off
+     * @param agreed the limits to which all members have consented
+     * @param hasTrimmedData whether trimmed entries are still in this node's files
      * @param diskFreeBytes where the log is; {@link #UNKNOWN}
      * @param keptFor why files are still there that may go; empty if none are
      */
-    public record Retained(long bytes, long ms, long diskFreeBytes, String keptFor) {}
+    public record Retained(
+            long bytes,
+            long ms,
+            long freeBytes,
+            Limits agreed,
+            boolean hasTrimmedData,
+            long diskFreeBytes,
+            String keptFor) {}
+
+    /** The retention limits in effect; 0 where a setting deletes nothing. */
+    public record Limits(long bytes, long ms, long freeBytes) {}
 
     /**
      * A member as this node sees it.
@@ -71,6 +84,7 @@ public record NodeStatus(
      * @param role "leader", "follower" or, while no leader is known, "unknown"
      * @param speaks the highest {@link io.quorumlog.codec.record.Level} to which it agreed when it was connected last; 0
      *     if it never was
+     * @param supports the newest level of its version, whatever its {@code max-level} is
      * @param encrypted whether the connection with it speaks TLS
      */
     public record Member(
@@ -82,5 +96,6 @@ public record NodeStatus(
             long matchIndex,
             long lastContactMs,
             int speaks,
+            int supports,
             boolean encrypted) {}
 }

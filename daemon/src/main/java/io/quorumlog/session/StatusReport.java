@@ -96,6 +96,11 @@ final class StatusReport {
         key("retain_ms").append(retained.ms());
         key("disk_free_bytes").append(known(retained.diskFreeBytes()));
         key("kept_for").append(retained.keptFor());
+        key("retain_free_bytes").append(retained.freeBytes());
+        key("effective_retain_bytes").append(retained.agreed().bytes());
+        key("effective_retain_ms").append(retained.agreed().ms());
+        key("effective_retain_free_bytes").append(retained.agreed().freeBytes());
+        key("trimmed_data_on_disk").append(retained.hasTrimmedData() ? "yes" : "no");
     }
 
     private void traffic() {

@@ -109,7 +109,7 @@ final class BirthNote {
                 return Origin.COPY;
             }
             if (anchor != null && !anchor.isReachedBy(new ChronicleFiles(directory))) {
-                return Origin.MIXED;
+                return isBirthKnown && hasFileCreatedAfter(found, anchor) ? Origin.COPY : Origin.MIXED;
             }
             return isBirthKnown ? Origin.ITS_OWN : Origin.BIRTH_UNKNOWN;
         } catch (final NoSuchFileException e) {
@@ -125,6 +125,17 @@ final class BirthNote {
                 && created.find()
                 && Files.exists(logFile(anchor))
                 && !isSame(instant(created), births.of(logFile(anchor)));
+    }
+
+    /** Damage creates no file, so such a file shows that a restore has removed the end of the log. */
+    private boolean hasFileCreatedAfter(final Instant noteCreated, final LogAnchor anchor) throws IOException {
+        for (final int file : new ChronicleFiles(directory).numbers()) {
+            if (file <= anchor.file()
+                    && births.of(directory.resolve(FileCycle.fileName(file))).isAfter(noteCreated)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Path logFile(final LogAnchor anchor) {

@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.raft.Invariant;
@@ -25,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>On the loop's thread only, from construction on (Chronicle checks), except for {@link #write} and
  * {@link #zeroAhead}.
  */
-final class ChronicleRecordStream implements RecordStream, AutoCloseable {
+final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
     private final Path directory;
     private final LogSpace space;
     private final FlushedNote flushedNote;
@@ -193,6 +194,36 @@ final class ChronicleRecordStream implements RecordStream, AutoCloseable {
     @Override
     public boolean isNextFileReady() {
         return space.isNextReady();
+    }
+
+    @Override
+    public boolean prepareNextFile() {
+        return space.tryPrepareNext();
+    }
+
+    @Override
+    public boolean isUsingReserve() {
+        return space.reserve().isInUse();
+    }
+
+    @Override
+    public boolean isReserveLow() {
+        return space.reserve().isLow();
+    }
+
+    @Override
+    public long totalBytes() {
+        return space.free().diskBytes();
+    }
+
+    @Override
+    public long freeBytes() {
+        return space.free().bytes();
+    }
+
+    @Override
+    public boolean isDeleting() {
+        return space.isDeleting();
     }
 
     @Override

@@ -157,19 +157,6 @@ public final class FlushThread {
         return flushes;
     }
 
-    /**
-     * Whether the disk has less free than the log {@linkplain OpenedLog#keepFree is to leave}, and no old file is being
-     * deleted. Any thread.
-     */
-    public boolean isDiskShort() {
-        return space.isDiskShort();
-    }
-
-    /** Bytes that the disk had free within the last second. Any thread. */
-    public long diskFreeBytes() {
-        return space.free().bytes();
-    }
-
     /** What the flushes have taken so far. Any thread. */
     public FlushFigures figures() {
         return new FlushFigures(flushTimes.copy(), flushedBytes);

@@ -19,7 +19,7 @@ final class FreeSpace {
     private final LongSupplier nanoTime;
     private final long diskBytes;
     private volatile long bytes;
-    private volatile long leastBytes;
+
     private long lookedNs; // flush thread only
 
     /** @throws StorageException if the disk tells nothing */
@@ -43,16 +43,6 @@ final class FreeSpace {
     /** Bytes that were free at the last look. */
     long bytes() {
         return bytes;
-    }
-
-    /** Sets how much the log is to leave free. */
-    void keep(final long least) {
-        leastBytes = least;
-    }
-
-    /** Whether less is free than the log is to leave. */
-    boolean isShort() {
-        return bytes < leastBytes;
     }
 
     /** Nanoseconds until the next look. */

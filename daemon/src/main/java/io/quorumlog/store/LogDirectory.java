@@ -82,9 +82,12 @@ public final class LogDirectory implements AutoCloseable {
      * @throws StorageException in one line, if the directory can't be made or used, another process uses it, or its log
      *     is another's, or damaged in a way that other members can't make good; or if native code can't be loaded
      */
-    public static OpenedLog open(final Path directory, final NodeIdentity identity, final int maxRecordBytes) {
+    public static OpenedLog open(
+            final Path directory, final NodeIdentity identity, final int maxRecordBytes, final ReserveMode mode) {
         final LogDirectory locked = lock(directory);
         try {
+            final SpaceReserve reserve = new SpaceReserve(directory, mode, maxRecordBytes);
+            reserve.ensureSlack();
             LibC.require();
             final DamageRepair repair = new DamageRepair(directory, locked.files);
             final RecoveredLog recovered = locked.recover(identity, repair);
@@ -92,12 +95,17 @@ public final class LogDirectory implements AutoCloseable {
             return new OpenedLog(
                     locked,
                     recovered,
-                    locked.openAt(recovered.oldestFile(), end, recovered.flushedBefore(), maxRecordBytes),
+                    locked.openAt(recovered.oldestFile(), end, recovered.flushedBefore(), maxRecordBytes, reserve),
                     repair);
         } catch (final Throwable t) {
             locked.close();
             throw t;
         }
+    }
+
+    /** Opens a log for a tool, which keeps no reserve of disk space. */
+    public static OpenedLog open(final Path directory, final NodeIdentity identity, final int maxRecordBytes) {
+        return open(directory, identity, maxRecordBytes, ReserveMode.IGNORE);
     }
 
     /**
@@ -319,7 +327,11 @@ public final class LogDirectory implements AutoCloseable {
      * @param flushedBefore position before which all is known to be on the disk
      */
     ChronicleRecordStream openAt(
-            final int oldestFile, final long endPosition, final long flushedBefore, final int maxRecordBytes) {
+            final int oldestFile,
+            final long endPosition,
+            final long flushedBefore,
+            final int maxRecordBytes,
+            final SpaceReserve reserve) {
         final long kept = removeBehind(endPosition);
         int[] numbers = files.numbers();
         final boolean isNew = kept == RecordStream.NONE;
@@ -335,7 +347,7 @@ public final class LogDirectory implements AutoCloseable {
         FileForce.forceDirectory(directory);
 
         final LogSpace space =
-                new LogSpace(directory, maxRecordBytes, isNew ? current : numbers[0], closedBytes(numbers));
+                new LogSpace(directory, reserve, maxRecordBytes, isNew ? current : numbers[0], closedBytes(numbers));
         space.reserveFirst(current, isNew, isNew ? StoreFormat.FIRST_DOCUMENT : end);
         final FlushedNote flushedNote = new FlushedNote(directory, isNew ? 0 : kept, System::nanoTime);
         DirectoryWatch watch = null;

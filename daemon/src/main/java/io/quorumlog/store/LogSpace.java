@@ -45,6 +45,7 @@ final class LogSpace {
     private final long maxRecordBytes;
     private final long aheadBytes; // what must be reserved behind the end for the log to take an entry
     private final ConcurrentLinkedQueue<ClosedFile> closedFiles = new ConcurrentLinkedQueue<>();
+    private final SpaceReserve reserve;
     private final FreeSpace free;
     private final OldFiles oldFiles;
     private volatile Runnable onNeed = () -> {};
@@ -59,10 +60,16 @@ final class LogSpace {
      * @param oldest number of the oldest file
      * @param closedBytes bytes that it takes, and each one behind it, without the current one
      */
-    LogSpace(final Path directory, final long maxRecordBytes, final int oldest, final long... closedBytes) {
+    LogSpace(
+            final Path directory,
+            final SpaceReserve reserve,
+            final long maxRecordBytes,
+            final int oldest,
+            final long... closedBytes) {
         files = new FileSpace(directory);
         free = new FreeSpace(directory, System::nanoTime);
-        oldFiles = new OldFiles(directory, free, oldest, closedBytes);
+        this.reserve = reserve;
+        oldFiles = new OldFiles(directory, this::lookAtDisk, oldest, closedBytes);
         this.maxRecordBytes = maxRecordBytes;
         aheadBytes = maxRecordBytes + StoreLayout.MAX_RESERVE_BYTES + SLACK_BYTES;
     }
@@ -96,12 +103,13 @@ final class LogSpace {
         return free;
     }
 
-    /**
-     * Whether the disk has less free than the log is to leave. While a file is being deleted that is not known, and more
-     * files must not go for it. Any thread.
-     */
-    boolean isDiskShort() {
-        return free.isShort() && !oldFiles.isDeletionDue();
+    SpaceReserve reserve() {
+        return reserve;
+    }
+
+    /** Whether files are being deleted. Once this is false, {@link #free()} includes their space. Any thread. */
+    boolean isDeleting() {
+        return oldFiles.isDeletionDue();
     }
 
     /** Lets the files before this one go, between two flushes. On the loop's thread. */
@@ -157,7 +165,7 @@ final class LogSpace {
      */
     void require(final long newEnd) {
         if (newEnd + SLACK_BYTES > reservation.reservedEnd) {
-            lengthen(newEnd + SLACK_BYTES);
+            withReserve(() -> lengthen(newEnd + SLACK_BYTES));
         }
     }
 
@@ -168,7 +176,30 @@ final class LogSpace {
      */
     void requireNext() {
         if (!isNextReady()) {
-            prepareNext();
+            withReserve(this::prepareNext);
+        }
+    }
+
+    /** Prepares the next file for a roll that is optional; false if the disk has no room. On the loop's thread. */
+    boolean tryPrepareNext() {
+        try {
+            requireNext();
+            return true;
+        } catch (final NoSpaceException e) {
+            return false;
+        }
+    }
+
+    private void withReserve(final Runnable allocation) {
+        while (true) {
+            try {
+                allocation.run();
+                return;
+            } catch (final NoSpaceException e) {
+                if (!reserve.release()) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -222,6 +253,13 @@ final class LogSpace {
      * @throws NoSpaceException if the disk is full
      */
     void reserveFirst(final int file, final boolean prepared, final long usedEnd) {
+        reserve.allocate();
+        withReserve(() -> allocateFirst(file, prepared, usedEnd));
+        reserve.ensureSlack();
+        free.look();
+    }
+
+    private void allocateFirst(final int file, final boolean prepared, final long usedEnd) {
         files.allocate("metadata.cq4t", 0, TABLE_FILE_BYTES);
         end.set(usedEnd);
         if (prepared) {
@@ -250,9 +288,14 @@ final class LogSpace {
             hasReserved = true;
         }
         if (hasReserved || free.dueInNs() < FreeSpace.SPACING_NS / 2) {
-            free.look();
+            lookAtDisk();
         }
         return worked || hasReserved;
+    }
+
+    private void lookAtDisk() {
+        reserve.refill(stepBytes());
+        free.look();
     }
 
     /**
@@ -273,13 +316,13 @@ final class LogSpace {
         return oldFiles.isDeletionDue() ? 0 : free.dueInNs();
     }
 
-    /** On a full disk, the files that may go make room first. */
+    /** On a full disk, trimmed files are deleted first, and then the reserve is used. */
     private boolean reserveWhereThereIsRoom() {
         while (true) {
             try {
                 return reserveWhatIsDue();
             } catch (final NoSpaceException e) {
-                if (!oldFiles.deleteSome()) {
+                if (!oldFiles.deleteSome() && !reserve.release()) {
                     throw e;
                 }
             }
@@ -363,7 +406,7 @@ final class LogSpace {
     }
 
     private long stepBytes() {
-        return StoreLayout.stepBytes(maxRecordBytes, bytes(), free.diskBytes());
+        return StoreLayout.stepBytes(maxRecordBytes, reserve.isInUse() ? 0 : bytes(), free.diskBytes());
     }
 
     private boolean cutClosedFiles() {

@@ -19,7 +19,7 @@ final class OldFiles {
 
     private final FileSpace files;
     private final Path directory;
-    private final FreeSpace free;
+    private final Runnable onDeleted;
     private final ArrayDeque<Long> sizes; // loop only: of the files that stay, the oldest first
     private int oldestSized; // loop only: the first of these files
     private volatile long bytes;
@@ -29,13 +29,14 @@ final class OldFiles {
     private long left = NOT_RENAMED; // flush thread only: what that file still takes
 
     /**
+     * @param onDeleted measures the free space again
      * @param oldest number of the oldest file
      * @param sizes of that file and those behind it, without the current one
      */
-    OldFiles(final Path directory, final FreeSpace free, final int oldest, final long... sizes) {
+    OldFiles(final Path directory, final Runnable onDeleted, final int oldest, final long... sizes) {
         files = new FileSpace(directory);
         this.directory = directory;
-        this.free = free;
+        this.onDeleted = onDeleted;
         oldestSized = oldest;
         this.sizes = new ArrayDeque<>();
         for (final long size : sizes) {
@@ -95,7 +96,7 @@ final class OldFiles {
         } else {
             files.delete(name);
             left = NOT_RENAMED;
-            free.look(); // before anybody hears that the deletion has ended
+            onDeleted.run(); // before anybody hears that the deletion has ended
             next++;
         }
         return true;

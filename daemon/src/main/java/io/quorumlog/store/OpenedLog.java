@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.StorageException;
@@ -72,14 +73,14 @@ public final class OpenedLog implements AutoCloseable {
         return stream;
     }
 
-    /** Size of the disk. */
-    public long diskBytes() {
-        return stream.space().free().diskBytes();
+    /** The state of the log's disk. */
+    public DiskSpace disk() {
+        return stream;
     }
 
-    /** Sets how much the log is to leave free on the disk. It only says when there is less: the replica lets files go. */
-    public void keepFree(final long bytes) {
-        stream.space().free().keep(bytes);
+    /** The error with which a node stops when retention can't free the disk. */
+    public NoSpaceException diskFull() {
+        return new NoSpaceException(directory.path(), stream.space().reserve().missingBytes(), stream.freeBytes());
     }
 
     ChronicleRecordStream records() {

@@ -100,6 +100,7 @@ class MetricsTextTest {
                         role.equals("leader") ? 100 + id : NodeStatus.UNKNOWN,
                         role.equals("leader") ? 12 : NodeStatus.NEVER,
                         2,
+                        2,
                         false))
                 .toList();
         final NodeStatus status = new NodeStatus(
@@ -121,7 +122,8 @@ class MetricsTextTest {
                 108,
                 107,
                 1,
-                null,
+                new NodeStatus.Retained(
+                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
                 2,
                 3,
                 4,
@@ -132,7 +134,8 @@ class MetricsTextTest {
         errors[ErrorCounts.CODES.indexOf("UNCERTAIN")] = 3;
         final Histogram.Copy[] acknowledgements =
                 IntStream.range(0, members).mapToObj(MetricsTextTest::times).toArray(Histogram.Copy[]::new);
-        final ReplicaFigures replica = new ReplicaFigures(status, false, 2, errors, times(4), acknowledgements);
+        final ReplicaFigures replica = new ReplicaFigures(
+                status, false, true, new long[TrimCause.values().length], 2, errors, times(4), acknowledgements);
         return new String(
                 MetricsText.of(new NodeFigures(
                         1,

@@ -9,6 +9,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.MemberSettings;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.session.NodeStatus;
 import io.quorumlog.session.PendingText;
@@ -18,6 +19,7 @@ import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -61,6 +63,8 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     volatile Error errorOnDurable;
     volatile String entriesUnderWay;
     volatile int level = Level.FIRST;
+    volatile Map<Integer, Retained> retention = Map.of(1, Retained.ALL, 2, Retained.ALL, 3, Retained.ALL);
+    volatile MemberSettings greeting;
     long turns;
 
     FakeReplica(final int maxEntryBytes) {
@@ -102,6 +106,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
 
     @Override
     public void onPeerGreeting(final int member, final MemberSettings settings) {
+        greeting = settings;
         if (settings.blank()) {
             events.add("blank " + member);
         }
@@ -118,7 +123,12 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
-    public String levelRefusal(final int speaks) {
+    public MemberSettings settings() {
+        return new MemberSettings(blank, 0, Level.NEWEST, Level.NEWEST, false, retention);
+    }
+
+    @Override
+    public String levelRefusal(final int speaks, final int supports) {
         return speaks < level ? "it speaks level " + speaks : null;
     }
 
@@ -402,6 +412,6 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
 
     @Override
     public ReplicaFigures figures() {
-        return new ReplicaFigures(null, blank, 0, new long[0], null, null);
+        return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], null, null);
     }
 }

@@ -21,17 +21,7 @@ class NetMemoryTest {
             peers.add(new NetSettings.Peer(id, "127.0.0.1", 1));
         }
         return new NetSettings(
-                1,
-                peers,
-                InetAddress.getLoopbackAddress(),
-                true,
-                1,
-                maxEntryBytes,
-                0,
-                0,
-                true,
-                false,
-                TlsSettings.NONE);
+                1, peers, InetAddress.getLoopbackAddress(), true, 1, maxEntryBytes, true, false, TlsSettings.NONE);
     }
 
     @Test

@@ -20,8 +20,6 @@ class NetSettingsTest {
                 true,
                 TimeUnit.MILLISECONDS.toNanos(electionMs),
                 1,
-                0,
-                0,
                 true,
                 false,
                 TlsSettings.NONE);

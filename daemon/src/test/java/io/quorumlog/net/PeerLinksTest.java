@@ -17,6 +17,7 @@ import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
@@ -29,6 +30,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -660,9 +662,8 @@ class PeerLinksTest {
     }
 
     @Test
-    void memberThatKeepsAnotherPartOfTheLogIsNamedWithBothValues() throws IOException {
+    void retentionSettingsOfVersion02ReachTheReplica() throws IOException {
         final TestNode node = acceptor();
-        final LogCapture capture = closed(LogCapture.begin());
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Handshake.MAX_LENGTH]);
         final Handshake theirs = new Handshake()
                 .wrapAndEncode(buffer, 0, 1, 1)
@@ -678,9 +679,10 @@ class PeerLinksTest {
         socket.getOutputStream().write(keepAlive(1));
 
         node.awaitEvents("up 1");
-        final String log = String.join("\n", capture.lines());
-        assertTrue(log.contains("member 1 has retain-bytes=5000000000, this member 0"), log);
-        assertFalse(log.contains("retain-ms"), log);
+        assertEquals(
+                Map.of(1, new Retained(5_000_000_000L, 0, Handshake.NOT_REPORTED)), node.replica.greeting.retention());
+        assertEquals(2, node.replica.greeting.supports());
+        assertFalse(node.replica.greeting.isNewCluster());
     }
 
     @Test

@@ -62,17 +62,7 @@ final class TestNode implements AutoCloseable {
         ports = ListeningPorts.open(address, peerPort, 0);
         loop = new EventLoop(
                 new NetSettings(
-                        id,
-                        List.of(peers),
-                        address,
-                        true,
-                        ELECTION_TIMEOUT_NS,
-                        MAX_ENTRY_BYTES,
-                        0,
-                        0,
-                        true,
-                        false,
-                        tls),
+                        id, List.of(peers), address, true, ELECTION_TIMEOUT_NS, MAX_ENTRY_BYTES, true, false, tls),
                 ports,
                 clock,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);

@@ -52,7 +52,8 @@ class HttpAnswersTest {
                 0,
                 0,
                 List.of());
-        final Figures figures = new Figures(new ReplicaFigures(status, isBlank, 0, new long[0], null, null), null, 0);
+        final Figures figures = new Figures(
+                new ReplicaFigures(status, isBlank, true, new long[0], 0, new long[0], null, null), null, 0);
 
         final HttpPort.Reply reply = new HttpAnswers(null, ELECTION_TIMEOUT_MS).ready(figures);
 

@@ -168,13 +168,13 @@ final class NodeConfigTest {
             --durability FSYNC                             | durability=FSYNC
             --heartbeat-ms 0                               | heartbeat-ms=0: must be a whole number from 1 to 60000
             --heartbeat-ms 60001                           | heartbeat-ms=60001
-            --heartbeat-ms 50ms                            | heartbeat-ms=50ms
+            --heartbeat-ms 50MB                            | heartbeat-ms=50MB
             --election-timeout-ms 99                       | election-timeout-ms=99: must be at least twice
             --heartbeat-ms 151                             | election-timeout-ms=300: must be at least twice
             --election-timeout-ms 600001                   | election-timeout-ms=600001
             --max-entry-bytes 0                            | max-entry-bytes=0
             --max-entry-bytes 16777217                     | max-entry-bytes=16777217
-            --max-entry-bytes 1MiB                         | max-entry-bytes=1MiB
+            --max-entry-bytes 1min                         | max-entry-bytes=1min
             --idle no                                      | idle=no: must be backoff or spin
             --http 0                                       | http=0: must be PORT or HOST:PORT, such as 7500 or
             --http 65536                                   | http=65536: must be

@@ -24,8 +24,8 @@ final class FullDiskIT {
     /** Enough to use up in seconds what a node has reserved, too little to fill the disk itself while a test lasts. */
     private static final int PADDING_BYTES = 500;
 
-    /** Directory, LOCK, native library or table file, first file, FLUSHED: with one less, no node starts. */
-    private static final int FILES_OF_A_NODE = 6;
+    /** Directory, LOCK, RESERVE, native library or table file, first file, FLUSHED: with one less, no node starts. */
+    private static final int FILES_OF_A_NODE = 7;
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

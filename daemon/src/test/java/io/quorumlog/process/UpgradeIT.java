@@ -92,10 +92,16 @@ final class UpgradeIT {
         cluster.giveVersion(third, Version.TODAY);
         cluster.start(third, Map.of("QUORUMLOG_MAX_LEVEL", "1", "QUORUMLOG_RETAIN_BYTES", "1" + "0".repeat(16)));
         cluster.awaitAllCount();
+        ProcessCluster.untilTrue(
+                "a warning about the level",
+                () -> cluster.node(third)
+                        .output()
+                        .contains("Member " + third + " allows only level 1: set max-level=2"));
         final String warnings = cluster.node(third).output();
-        assertTrue(warnings.contains("the command LEVEL 2 raises it at once, and ends the way back"), warnings);
         assertTrue(warnings.contains("the log can't keep so much"), warnings);
-        assertEquals("level, until LEVEL 2", cluster.status(third).get("kept_for"));
+        assertEquals(
+                "level, until member " + third + " raises its max-level",
+                cluster.status(third).get("kept_for"));
         leadInTurn();
         final String refusal =
                 assertInstanceOf(RespClient.Failure.class, raiseLevel()).message();

@@ -1,17 +1,19 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.PendingText;
-import java.util.function.BooleanSupplier;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Says nothing of interest, and listens to nothing.
+ * Says nothing of interest, and collects what retention reports.
  *
  * @param connected whether all members are connected
  */
-record NoSurroundings(boolean connected, BooleanSupplier diskShort) implements Surroundings {
+record NoSurroundings(boolean connected, DiskSpace diskSpace, List<String> notices) implements Surroundings {
     NoSurroundings(final boolean connected) {
-        this(connected, () -> false);
+        this(connected, new FakeDisk(), new ArrayList<>());
     }
 
     @Override
@@ -30,8 +32,23 @@ record NoSurroundings(boolean connected, BooleanSupplier diskShort) implements S
     }
 
     @Override
-    public boolean isDiskShort() {
-        return diskShort.getAsBoolean();
+    public void onDiskFull() {
+        notices.add("STOP");
+    }
+
+    @Override
+    public void onTrim(final String report) {
+        notices.add("INFO " + report);
+    }
+
+    @Override
+    public void onRetentionWarning(final String text) {
+        notices.add("WARN " + text);
+    }
+
+    @Override
+    public void onRetentionError(final String text) {
+        notices.add("ERROR " + text);
     }
 
     @Override

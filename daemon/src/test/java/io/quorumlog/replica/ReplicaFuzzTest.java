@@ -18,6 +18,7 @@ import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -124,7 +125,7 @@ final class ReplicaFuzzTest {
                 null,
                 nowNs);
         for (int id = 2; id <= 3; id++) {
-            replica.onPeerGreeting(id, new MemberSettings(false, 0, Level.NEWEST, 0, 0));
+            replica.onPeerGreeting(id, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, Map.of()));
             replica.onPeerConnection(id, true);
         }
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.MemoryRecordStream;
@@ -12,10 +13,15 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,7 +37,9 @@ class RetentionTest {
     private final ReplicaLog log = newLog(stream);
     private long nowNs = 1;
     private long leapMs;
-    private boolean isDiskShort;
+    private final FakeDisk disk = new FakeDisk();
+    private final List<String> notices = new ArrayList<>();
+    private PeerSettings peers;
     private final long[] firstIndexes = new long[20];
     private Raft raft;
     private Retention retention;
@@ -55,7 +63,7 @@ class RetentionTest {
                 1024,
                 Level.NEWEST,
                 ReplicaConfig.LEVEL_PROBATION_NS,
-                new ReplicaConfig.Retained(retainBytes, retainMs, 0),
+                new Retained(retainBytes, retainMs, FakeDisk.WANTED_FREE_BYTES),
                 7,
                 7,
                 "test",
@@ -64,21 +72,44 @@ class RetentionTest {
 
     /** Leads, with a log of so many files, each with entries that are a second older than the next. */
     private void lead(final long retainBytes, final long retainMs, final int files) {
+        leadWithoutKnowingTheOthers(retainBytes, retainMs, files);
+        greet(2, new Retained(retainBytes, retainMs, FakeDisk.WANTED_FREE_BYTES));
+        greet(3, new Retained(retainBytes, retainMs, Handshake.NOT_REPORTED));
+    }
+
+    private void greet(final int member, final Retained settings) {
+        greet(member, Map.of(member, settings));
+    }
+
+    private void greet(final int member, final Map<Integer, Retained> settings) {
+        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, settings));
+    }
+
+    private void leadWithoutKnowingTheOthers(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
-        final Levels levels = new Levels(config(0, 0, 1), log, identity, nowNs);
-        final Surroundings nobody = new NoSurroundings(true, () -> isDiskShort);
+        final Surroundings nobody = new NoSurroundings(false, disk, notices);
+        final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
+        peers = new PeerSettings(config, log, nobody);
+        retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
+        final Levels levels = new Levels(config(0, 0, 1), log, peers, identity, nowNs);
         raft = new Raft(
                 new RaftConfig(1, new int[] {1}, HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
                 new ReplicaEffects(
-                        log, new Nowhere(), nobody, new MemberEvents(1, log, nobody), levels, new PeerLimits(1024)),
+                        log,
+                        new Nowhere(),
+                        nobody,
+                        new MemberEvents(1, log, nobody),
+                        levels,
+                        retention.disks(),
+                        new PeerLimits(1024)),
                 bound -> 0,
                 0,
                 Raft.NONE,
                 true,
                 0,
                 nowNs);
-        retention = new Retention(config(retainBytes, retainMs, 1, 2, 3), log, nobody, nowNs);
+
         while (raft.role() != RoleKind.LEADER) {
             pass(6 * HEARTBEAT_NS);
         }
@@ -147,28 +178,68 @@ class RetentionTest {
     }
 
     @Test
-    void mostGenerousConnectedMemberDecides() {
+    void mostGenerousMemberDecidesAlthoughItIsAway() {
         lead(1, 0, 8);
-        retention.onGreeting(2, new MemberSettings(false, 0, Level.NEWEST, 0, 0));
-        retention.onConnection(2, true);
-        assertEquals(1, firstAfter(1), "one keeps all");
+        greet(2, Retained.ALL);
+        disk.free = 1;
+        assertEquals(1, firstAfter(2 * 3_600), "neither time nor a full disk overrules it");
 
-        retention.onConnection(2, false);
-        retention.onGreeting(3, new MemberSettings(false, 0, Level.NEWEST, 3 * FILE_BYTES, 0));
-        retention.onConnection(3, true);
-        final long first = firstAfter(1);
+        disk.low(false);
+        greet(2, new Retained(3 * FILE_BYTES, 0, 0));
+        final long first = firstAfter(2);
         assertTrue(first > 1 && first < firstIndexes()[6], "first " + first);
+        assertEquals(List.of("trim from=1 to=" + (first - 1) + " cause=retain-bytes member=2 trims=1"), notices);
     }
 
     @Test
-    void oneFileAMinuteGoesByAge() {
-        lead(0, 10_000, 8);
-        final long[] firsts = firstIndexes();
+    void settingsOfAnAbsentMemberAreAlsoLearnedFromTheOthers() {
+        lead(1, 0, 8);
+        greet(3, Map.of(3, new Retained(1, 0, 0), 2, Retained.ALL));
+        assertEquals(1, firstAfter(5));
+    }
 
-        assertEquals(firsts[1], firstAfter(20));
-        assertEquals(firsts[1], firstAfter(30));
-        assertEquals(firsts[2], firstAfter(40));
-        assertEquals(firsts[6], firstAfter(600), "two stay, however old they are");
+    @Test
+    void unknownMemberIsAwaitedForAnHour() {
+        leadWithoutKnowingTheOthers(1, 0, 8);
+        greet(2, new Retained(1, 0, 0));
+
+        assertEquals(1, firstAfter(3_500));
+        assertEquals(3, retention.awaitedMember());
+        assertEquals(firstIndexes()[6], firstAfter(100));
+    }
+
+    @Test
+    void unknownMemberIsIgnoredWhenADiskIsNearlyFull() {
+        leadWithoutKnowingTheOthers(1, 0, 8);
+        assertEquals(1, firstAfter(5));
+
+        disk.free = 1;
+        assertEquals(firstIndexes()[6], firstAfter(1));
+    }
+
+    @Test
+    void freeBytesDeleteNothingWhileAnyMemberHasThemOff() {
+        lead(0, 0, 8);
+        greet(2, Retained.ALL);
+        disk.low(true);
+        answer(true);
+
+        assertEquals(1, firstAfter(5));
+        assertFalse(asksForSpace(), "a leader of version 0.2 would trim");
+    }
+
+    @Test
+    void anyNumberOfFilesExpiresAtOnce() {
+        lead(0, 60_000, 2);
+        fillTo(18, TimeUnit.MILLISECONDS.toNanos(10));
+        final long last = log.lastIndex();
+        assertEquals(1, firstAfter(55));
+
+        for (int i = 0; i < 15 * 50; i++) {
+            pass(Retention.EVERY_NS);
+            retention.onTurn(raft, nowNs, wallMs());
+        }
+        assertTrue(log.firstIndex() > last, "first " + log.firstIndex());
     }
 
     /** The mistake: a clock that leaps by a year costs all that is there. */
@@ -179,18 +250,27 @@ class RetentionTest {
 
         leapMs = TimeUnit.DAYS.toMillis(365);
         assertEquals(1, firstAfter(3_000));
-        assertTrue(retention.isClockInDoubt(nowNs));
+        assertTrue(retention.isHeldByClock(nowNs));
         assertTrue(firstAfter(1_000) > 1, "after an hour without another leap the clock is believed");
     }
 
     /** Member 3 answers that it has the whole log. */
     private void answer(final boolean needsRoom) {
-        retention.onReply(
-                3,
-                new AppendReply()
-                        .wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 3, 1)
-                        .matchIndex(log.lastIndex())
-                        .diskShort(needsRoom));
+        retention
+                .disks()
+                .onReply(
+                        3,
+                        new AppendReply()
+                                .wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 3, 1)
+                                .matchIndex(log.lastIndex())
+                                .diskShort(needsRoom));
+    }
+
+    private boolean asksForSpace() {
+        final AppendReply reply =
+                new AppendReply().wrapAndEncode(new UnsafeBuffer(new byte[AppendReply.LENGTH]), 0, 1, 1);
+        retention.disks().report(reply);
+        return reply.isDiskShort();
     }
 
     private void deleteTrimmed() {
@@ -204,13 +284,13 @@ class RetentionTest {
         lead(0, 0, 8);
         assertEquals(1, firstAfter(2));
 
-        isDiskShort = true;
+        disk.low(true);
         assertEquals(firstIndexes()[1], firstAfter(1));
         assertEquals(firstIndexes()[1], firstAfter(5), "the next one goes when this one is deleted");
         deleteTrimmed();
         assertEquals(firstIndexes()[2], firstAfter(1));
 
-        isDiskShort = false;
+        disk.low(false);
         deleteTrimmed();
         assertEquals(firstIndexes()[2], firstAfter(5));
     }
@@ -236,15 +316,16 @@ class RetentionTest {
     @Test
     void memberAsksForRoomOnlyWhenItHasNothingLeftToDelete() {
         lead(0, 0, 8);
-        final Surroundings shortDisk = new NoSurroundings(true, () -> true);
-        assertTrue(ShortDisks.needsRoom(log, shortDisk));
+        firstAfter(1);
+        disk.low(true);
+        assertTrue(asksForSpace());
 
-        retention.trim(raft, firstIndexes()[1]);
-        assertFalse(ShortDisks.needsRoom(log, shortDisk), "the entry waits for its commit");
+        retention.trim(raft, firstIndexes()[1], TrimCause.COMMAND, 1);
+        assertFalse(asksForSpace(), "the entry waits for its commit");
         pass(0);
-        assertFalse(ShortDisks.needsRoom(log, shortDisk), "the file waits for its deletion");
+        assertFalse(asksForSpace(), "the file waits for its deletion");
         deleteTrimmed();
-        assertTrue(ShortDisks.needsRoom(log, shortDisk));
+        assertTrue(asksForSpace());
     }
 
     /** The mistake: files are filled faster than one a step, and so is the disk. */

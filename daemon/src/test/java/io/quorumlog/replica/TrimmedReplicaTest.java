@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -10,13 +11,17 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.session.ClientSession;
 import io.quorumlog.session.ReplyOutput;
 import io.quorumlog.session.Visitor;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients get of a member, alone in its cluster, that trims its log and deletes the files. */
 class TrimmedReplicaTest {
@@ -32,7 +37,9 @@ class TrimmedReplicaTest {
     private Client client;
     private long nowNs;
     private long leapMs;
-    private boolean isDiskShort;
+    private final FakeDisk disk = new FakeDisk();
+    private final List<String> notices = new ArrayList<>();
+    private Retained retained = new Retained(0, 3_600_000, FakeDisk.WANTED_FREE_BYTES);
 
     private void start(final int maxLevel) {
         final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
@@ -49,7 +56,7 @@ class TrimmedReplicaTest {
                         1024,
                         maxLevel,
                         ReplicaConfig.LEVEL_PROBATION_NS,
-                        new ReplicaConfig.Retained(0, 3_600_000, 0),
+                        retained,
                         7,
                         7,
                         "test",
@@ -57,7 +64,7 @@ class TrimmedReplicaTest {
                 log,
                 new Nowhere(),
                 bound -> 0,
-                new NoSurroundings(true, () -> isDiskShort),
+                new NoSurroundings(true, disk, notices),
                 null,
                 nowNs);
         turns(20);
@@ -176,7 +183,7 @@ class TrimmedReplicaTest {
         reader.hasRoom = false;
         reader.send("READ 2 COUNT 100");
 
-        isDiskShort = true;
+        disk.low(true);
         turns(20);
 
         assertTrue(log.baseIndex() > 0);
@@ -191,11 +198,11 @@ class TrimmedReplicaTest {
         start(Level.NEWEST);
         assertEquals("level, until LEVEL 2", status("kept_for"));
         client.ask("LEVEL 2");
-        isDiskShort = true;
+        disk.low(true);
         turns(20);
         assertEquals(1, log.firstIndex(), "no file could be deleted yet");
 
-        isDiskShort = false;
+        disk.low(false);
         client.ask("TRIM " + IN_THE_MIDDLE);
         turns(10);
         assertEquals("later files", status("kept_for"));
@@ -203,10 +210,178 @@ class TrimmedReplicaTest {
         while (stream.currentFile() < newest + 2) {
             client.ask("APPEND " + "x".repeat(100));
         }
-        isDiskShort = true;
+        disk.low(true);
         turns(20);
 
         assertEquals(newest + 1, stream.firstFile());
+    }
+
+    private void seconds(final int seconds) {
+        turns(20 * seconds);
+    }
+
+    private void assertNotice(final String text) {
+        assertTrue(notices.stream().anyMatch(notice -> notice.contains(text)), notices::toString);
+    }
+
+    @Test
+    void trimOfEverythingDeletesTheCurrentFileAlthoughAnAppendFollows() {
+        start(Level.NEWEST);
+        client.ask("APPEND secret");
+        client.send("TRIM 3");
+        client.ask("APPEND harmless");
+        turns(10);
+
+        assertEquals(2, log.baseIndex());
+        assertEquals("no", status("trimmed_data_on_disk"));
+        assertNotice("INFO trim from=1 to=2 cause=command member=1 trims=1");
+        assertTrue(client.ask("EVENTS").contains("trim from=1 to=2 cause=command"));
+    }
+
+    @Test
+    void trimAfterTheLastClientEntryDeletesItsFileAndThenTheLogIsIdle() {
+        start(Level.NEWEST);
+        client.ask("APPEND secret");
+        start(Level.NEWEST); // The new leader's entry follows the secret.
+        client.ask("TRIM 3");
+        assertEquals("yes", status("trimmed_data_on_disk"));
+
+        seconds(10);
+        assertEquals("no", status("trimmed_data_on_disk"));
+        final long last = log.lastIndex();
+        seconds(60);
+        assertEquals(last, log.lastIndex());
+    }
+
+    @Test
+    void rapidTrimsShareFilesAndLogLinesAndLeaveNothingOnDisk() {
+        start(Level.NEWEST);
+        for (int i = 0; i < 30; i++) {
+            client.ask("APPEND secret");
+            client.ask("TRIM " + (log.lastIndex() + 1));
+        }
+        final long lastSecret = log.lastClientIndex();
+        assertTrue(stream.currentFile() <= 8, "files: " + stream.currentFile());
+        assertEquals(10, notices.size(), notices::toString);
+
+        seconds(60);
+        assertEquals("no", status("trimmed_data_on_disk"));
+        assertNotice("to=" + lastSecret + " cause=command member=1 trims=20");
+    }
+
+    @Test
+    void readerThatKeepsReadingSlowlyHoldsTrimmedFilesForLessThanAMinute() {
+        start(Level.NEWEST);
+        append();
+        final Client reader = new Client();
+        reader.hasRoom = false;
+        reader.send("READ 2 COUNT 100");
+        client.ask("TRIM " + IN_THE_MIDDLE);
+
+        seconds(55);
+        assertTrue(log.baseIndex() > 0);
+    }
+
+    @Test
+    void slowLogExpiresWithinTenSecondsAndItsFilesWithinTheRetentionTime() {
+        retained = new Retained(0, 60_000, 0);
+        start(Level.NEWEST);
+        for (int i = 0; i < 120; i++) {
+            client.ask("APPEND x");
+            seconds(2);
+            final long nowMs = FIRST_WALL_MS + nowNs / 1_000_000;
+            assertTrue(nowMs - log.reader().timestampMs(log.nextClientIndex(log.firstIndex())) <= 70_000);
+            assertTrue(nowMs - log.reader().timestampMs(log.nextClientIndex(log.baseIndex() + 1)) <= 120_000);
+            assertTrue(log.firstIndex() == 1
+                    || log.firstIndex() == log.baseIndex() + 1
+                    || nowMs - log.reader().timestampMs(log.lastClientIndexAtMost(log.firstIndex() - 1)) > 60_000);
+        }
+        assertNotice("cause=retain-ms member=1");
+
+        seconds(80);
+        assertEquals("*0", client.ask("READ 0"));
+        assertEquals("no", status("trimmed_data_on_disk"));
+    }
+
+    @Test
+    void clockJumpDuringARestartExpiresEntriesOnlyAtABoundedRate() {
+        retained = new Retained(0, 86_400_000, 0);
+        start(Level.NEWEST);
+        append();
+        leapMs = 365 * 86_400_000L;
+        start(Level.NEWEST);
+
+        seconds(300);
+        assertEquals(1, log.firstIndex());
+        seconds(300);
+        assertTrue(log.firstIndex() > ENTRIES, "a day at 200 times the speed takes 432 s");
+    }
+
+    @Test
+    void nearlyFullDiskRaisesTheLevelAndDeletesTheFilesOfTheFirstFormat() {
+        retained = new Retained(3 * FILE_BYTES, 0, 0);
+        start(Level.FIRST);
+        append();
+        seconds(3);
+        assertEquals("level, until member 1 raises its max-level", status("kept_for"));
+        assertNotice("Member 1 allows only level 1: set max-level=2 on that member");
+        disk.free = 1;
+        seconds(1);
+        assertEquals("1", status("level"), "max-level is a decision, not a delay");
+
+        disk.low(false);
+        start(Level.NEWEST);
+        seconds(3);
+        assertEquals("1", status("level"));
+        assertNotice("the command LEVEL 2 raises it at once");
+        disk.free = 500_000_000;
+        seconds(1);
+        assertEquals("2", status("level"));
+        assertEquals(0, log.baseIndex(), "entries within the limit are deleted only at the last moment");
+        disk.free = 1;
+        seconds(1);
+        assertTrue(log.bytes() <= 3 * FILE_BYTES, "bytes: " + log.bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {FakeDisk.TOTAL_BYTES + 1, FakeDisk.TOTAL_BYTES * 3 / 4})
+    void freeBytesThatTheDiskCannotMeetDeleteNothing(final long freeBytes) {
+        retained = new Retained(0, 0, freeBytes);
+        start(Level.NEWEST);
+        append();
+        seconds(3);
+
+        assertEquals(1, log.firstIndex());
+        assertNotice("ERROR retain-free-bytes=" + freeBytes + " can't be met");
+        assertEquals("0", status("effective_retain_free_bytes"));
+    }
+
+    @Test
+    void memberOnAFullDiskKeepsRunningWhileItTrimsABacklog() {
+        retained = Retained.ALL;
+        start(Level.NEWEST);
+        for (int i = 0; i < 8; i++) {
+            client.ask("APPEND x");
+            leapMs += 3_600_000;
+        }
+        retained = new Retained(0, 60_000, 0);
+        start(Level.NEWEST);
+        disk.isUsingReserve = true;
+
+        seconds(15);
+        assertTrue(log.firstIndex() > 5);
+        assertFalse(notices.contains("STOP"));
+    }
+
+    @Test
+    void memberOnAFullDiskStopsIfRetentionFreesNothing() {
+        retained = new Retained(0, 3_600_000, 0);
+        start(Level.NEWEST);
+        disk.isUsingReserve = true;
+        seconds(9);
+        assertEquals(List.of(), notices);
+        seconds(2);
+        assertEquals(List.of("STOP"), notices);
     }
 
     @Test
@@ -223,7 +398,9 @@ class TrimmedReplicaTest {
     void levelIsRaisedByACommandAndTrimWorksThen() {
         start(Level.FIRST);
         append();
-        assertEquals("-ERR the cluster is of level 1, TRIM needs 2: member 1 speaks only 1", client.ask("TRIM 5"));
+        assertEquals(
+                "-ERR the cluster is of level 1, TRIM needs 2: member 1 speaks only 1: set max-level=2 on that member, or remove the setting, and restart it",
+                client.ask("TRIM 5"));
 
         start(Level.NEWEST);
         assertEquals("*2\r\n:1\r\n:2", client.ask("LEVEL"));

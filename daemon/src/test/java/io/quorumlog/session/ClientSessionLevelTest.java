@@ -44,9 +44,7 @@ class ClientSessionLevelTest {
 
         client.line("LEVEL 2");
 
-        assertEquals(
-                "-ERR member 3 speaks only 1: start the newer program there, or raise its max-level\r\n",
-                client.replies());
+        assertEquals("-ERR member 3 speaks only 1: start the newer program there\r\n", client.replies());
     }
 
     @Test

@@ -129,7 +129,7 @@ class ClientSessionTrimTest {
         log.connectedMembers = 0b111;
         log.speaks[2] = 1;
 
-        refused("member 3 speaks only 1");
+        refused("member 3 speaks only 1: start the newer program there");
     }
 
     @Test

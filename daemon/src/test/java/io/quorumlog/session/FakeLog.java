@@ -395,7 +395,8 @@ class FakeLog implements ReplicatedLog {
                 commitIndex,
                 committedClientIndex(),
                 1_234,
-                new NodeStatus.Retained(5_000_000, 0, 77_000_000, "member 3"),
+                new NodeStatus.Retained(
+                        5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
                 7,
                 8,
                 9,
@@ -414,6 +415,7 @@ class FakeLog implements ReplicatedLog {
                 isConnected(id),
                 role == RoleKind.LEADER ? 4 : NodeStatus.UNKNOWN,
                 id == 1 ? 0 : 17,
+                speaks[id - 1],
                 speaks[id - 1],
                 id == 3);
     }

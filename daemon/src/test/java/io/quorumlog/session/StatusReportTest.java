@@ -35,6 +35,11 @@ class StatusReportTest {
             retain_ms:0
             disk_free_bytes:77000000
             kept_for:member 3
+            retain_free_bytes:9
+            effective_retain_bytes:6000000
+            effective_retain_ms:0
+            effective_retain_free_bytes:8
+            trimmed_data_on_disk:yes
             """;
     private static final String TRAFFIC = """
             # Traffic

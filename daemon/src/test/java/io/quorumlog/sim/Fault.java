@@ -54,6 +54,8 @@ enum Fault {
 
     /** A member starts with another election timeout than the others. */
     CHANGED_TIMEOUT,
+    /** A member starts with other retention settings than the others. */
+    CHANGED_RETENTION,
     /** A member starts with another program than before, newer or older. */
     OTHER_PROGRAM,
     /** Just when a leader raises the level, all others go down, and perhaps come back with the old program. */

@@ -137,6 +137,9 @@ final class FaultPlan {
     final long levelProbationNs;
     final long retainBytes;
     final long retainMs;
+    final long retainFreeBytes;
+    /** Members start with retention settings that differ from the plan's. */
+    final boolean mixedRetention;
     /** Of the requests. */
     final int trimPercent;
 
@@ -234,6 +237,8 @@ final class FaultPlan {
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);
+        retainFreeBytes = trims ? SimRoom.WANTED_FREE_BYTES : 0;
+        mixedRetention = trims && random.percent(30);
     }
 
     /** The longest election timeout that a member may have. */
@@ -296,6 +301,7 @@ final class FaultPlan {
         addIf(text, "file", fileBytes);
         addIf(text, "retainBytes", retainBytes);
         addIf(text, "retainMs", retainMs);
+        addIf(text, "mixedRetention", mixedRetention ? 1 : 0);
         addIf(text, "trims", trimPercent);
         addIf(text, "shortDisks", shortDiskMeanNs);
         text.add("then=" + remainder + (leaderStaysBroken ? " with the leader" : ""));

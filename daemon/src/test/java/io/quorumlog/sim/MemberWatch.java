@@ -36,6 +36,9 @@ final class MemberWatch {
         if (record.kind() == RecordKind.LEVEL && role == RoleKind.LEADER) {
             onRaise(record.buffer().getShort(LogRecord.HEADER_LENGTH));
         }
+        if (record.kind() == RecordKind.TRIM && role == RoleKind.LEADER) {
+            simulation.node(member).onTrimWritten(record.buffer().getLong(LogRecord.HEADER_LENGTH));
+        }
         if (simulation.invariants().member(member).baseIndex() != baseBefore) {
             simulation.reached(Outcome.LOG_BEGUN_ANEW);
         }

@@ -68,9 +68,10 @@ final class SimClockLinks implements PeerTransport, ClockNews {
     }
 
     private void stamp() {
-        replica.time(
-                node.clock().nowNs(),
-                simulation.defect().stampMs(clock.stampMs(), node.clock().wallClockMs()));
+        final long stampMs =
+                simulation.defect().stampMs(clock.stampMs(), node.clock().wallClockMs());
+        node.onStamp(stampMs);
+        replica.time(node.clock().nowNs(), stampMs);
         simulation.invariants().member(node.id()).latestStampMs(mayStampWrongly() ? Long.MAX_VALUE : latestStampMs());
     }
 

@@ -6,15 +6,18 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.DamagedLogException;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.Surroundings;
 import io.quorumlog.session.PendingText;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -22,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -63,6 +67,11 @@ final class SimNode implements Surroundings {
     private int program;
 
     private int timeouts = 1;
+    private Retained retained;
+    private KnownPeers knownPeers = KnownPeers.NONE;
+    private final RetentionNeedsConsent consent;
+    private boolean isFiringTimers;
+    private long latestStampMs;
     private final NodeIdentity identity;
     private final FrameReader reader;
     private final UnsafeBuffer received;
@@ -108,6 +117,8 @@ final class SimNode implements Surroundings {
                 random.between(0, 5_000));
         disk = new SimDisk(simulation, id, random.split());
         program = plan.firstLevel;
+        retained = new Retained(plan.retainBytes, plan.retainMs, plan.retainFreeBytes);
+        consent = new RetentionNeedsConsent(id, plan.members);
         config = config(1);
         identity = new NodeIdentity(id, config.memberIds());
         final PeerLimits limits = new PeerLimits(plan.maxEntryBytes);
@@ -134,7 +145,7 @@ final class SimNode implements Surroundings {
                 plan.maxEntryBytes,
                 program,
                 plan.levelProbationNs,
-                new ReplicaConfig.Retained(plan.retainBytes, plan.retainMs, 0),
+                retained,
                 random.nextLong() | 1,
                 random.nextLong(),
                 "simulated",
@@ -167,6 +178,13 @@ final class SimNode implements Surroundings {
         }
         if (program == Level.FIRST && simulation.plan().upgrades && isOldProgramRefused()) {
             return;
+        }
+        if (simulation.plan().mixedRetention && !simulation.isHealed() && simulation.happens(Fault.CHANGED_RETENTION)) {
+            final FaultPlan plan = simulation.plan();
+            retained = new Retained(
+                    plan.retainBytes * generosity(),
+                    plan.retainMs * generosity(),
+                    plan.retainFreeBytes * Math.min(1, generosity()));
         }
         config = config(timeouts);
         paused = false;
@@ -214,6 +232,36 @@ final class SimNode implements Surroundings {
         clocks = new SimClockLinks(simulation, this, replica);
         simulation.network().onStart(id);
         wake();
+    }
+
+    /** A factor for a retention setting; 0 turns it off. */
+    private int generosity() {
+        return random.percent(20) ? 0 : (int) random.between(1, 2);
+    }
+
+    /** It writes a TRIM entry as the leader. Only timers trim by the settings. */
+    void onTrimWritten(final long firstIndex) {
+        final long lastDeleted = log.lastClientIndexAtMost(firstIndex - 1);
+        if (!isFiringTimers || lastDeleted < log.nextFirstIndex()) {
+            return;
+        }
+        boolean wasAnyLow = false;
+        boolean wasAnyFull = false;
+        for (int member = 1; member <= simulation.plan().members; member++) {
+            wasAnyLow |= simulation.node(member).disk().room().wasShort();
+            wasAnyFull |= simulation.node(member).disk().room().wasFull();
+        }
+        consent.onTrim(
+                retained,
+                log,
+                simulation.invariants().member(id).entry(lastDeleted).timestampMs(),
+                latestStampMs,
+                new RetentionNeedsConsent.Disks(wasAnyLow, wasAnyFull));
+    }
+
+    /** The time by which it stamps entries. */
+    void onStamp(final long stampMs) {
+        latestStampMs = Math.max(latestStampMs, stampMs);
     }
 
     /** Whether the first release finds that a newer program has written the log. Then somebody starts that one. */
@@ -357,6 +405,8 @@ final class SimNode implements Surroundings {
 
     private void loseDisk() {
         disk.wipe();
+        knownPeers = KnownPeers.NONE;
+        consent.onDiskLost();
         watch.onWipe();
         wipes++;
     }
@@ -443,6 +493,11 @@ final class SimNode implements Surroundings {
         return disk;
     }
 
+    @Override
+    public DiskSpace diskSpace() {
+        return disk.room();
+    }
+
     // Inputs.
 
     /** A frame has arrived; {@code damaged} if the network flipped a bit of it. */
@@ -485,6 +540,7 @@ final class SimNode implements Surroundings {
         onConnection(other, false);
         peerInput(() -> {
             theirLevels[other] = settings.speaks();
+            consent.onGreeting(other, settings);
             replica.onPeerGreeting(other, settings);
         });
         onConnection(other, true);
@@ -492,17 +548,12 @@ final class SimNode implements Surroundings {
 
     /** What its handshake says. */
     MemberSettings settings() {
-        return new MemberSettings(
-                replica.isBlank(),
-                config.electionTimeoutNs(),
-                replica.speaks(),
-                config.retention().bytes(),
-                config.retention().ms());
+        return replica.settings();
     }
 
     /** Whether it would have nothing to do with a member that speaks no more than this. */
     boolean refuses(final int level) {
-        return replica.levelRefusal(level) != null;
+        return replica.levelRefusal(level, level) != null;
     }
 
     /** Whether a member said that it speaks the first level only. */
@@ -512,8 +563,14 @@ final class SimNode implements Surroundings {
 
     /** The level rises by itself: nobody may be away who might come back with the old program. */
     void checkThatAllSpeak(final int level) {
+        // To keep a disk from filling, it rises without a member that is away, unless that one is known to be old.
+        final boolean isUrgent = IntStream.rangeClosed(1, simulation.plan().members)
+                .anyMatch(member -> simulation.node(member).disk().room().wasFull());
         for (int other = 1; other < believedConnected.length; other++) {
-            if (other != id && (!believedConnected[other] || theirLevels[other] < level)) {
+            final boolean objects = believedConnected[other]
+                    ? theirLevels[other] < level
+                    : !isUrgent || knownPeers.levels().getOrDefault(other, level) < level;
+            if (other != id && objects) {
                 throw new BrokenInvariant(
                         "OldMembersAreSpared",
                         "member " + id + " raises the level to " + level + ", and member " + other
@@ -606,12 +663,15 @@ final class SimNode implements Surroundings {
 
     private void turn() {
         try {
+            isFiringTimers = false;
             clocks.time();
             replica.onDurable(disk.reportedSeq(), disk.flushedSeq());
             final boolean clientsFirst = random.percent(50);
             runAll(clientsFirst ? clientsInbox : peersInbox);
             runAll(clientsFirst ? peersInbox : clientsInbox);
+            isFiringTimers = true;
             replica.fireTimers();
+            isFiringTimers = false;
             clocks.fireTimers();
             replica.sendPending();
             if (!replica.isGathering()) {
@@ -719,8 +779,13 @@ final class SimNode implements Surroundings {
     }
 
     @Override
-    public boolean isDiskShort() {
-        return disk.room().isShort();
+    public KnownPeers knownPeers() {
+        return knownPeers;
+    }
+
+    @Override
+    public void save(final KnownPeers known) {
+        knownPeers = known;
     }
 
     @Override

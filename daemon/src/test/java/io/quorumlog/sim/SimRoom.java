@@ -1,12 +1,15 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.StorageException;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 
 /** How much room is left on one member's disk, and whether it is reserved where the log writes. */
-final class SimRoom {
+final class SimRoom implements DiskSpace {
+    /** The members' {@code retain-free-bytes}, where it is on. */
+    static final long WANTED_FREE_BYTES = 1L << 36;
     /** For what closes a file, and for hard states, beside the largest entry. */
     private static final int OWN_RECORDS_BYTES = 1024;
     /** Enough for a hard state or two. */
@@ -21,6 +24,8 @@ final class SimRoom {
 
     private long leftBytes;
     private boolean isShort;
+    private boolean wasShort;
+    private boolean wasFull;
     /** A flush hangs, and with it what reserves room. */
     private boolean unreserved;
     /** Room was found for the next entry. */
@@ -36,6 +41,7 @@ final class SimRoom {
     /** The disk is full: what is reserved is all that there is. */
     void fill() {
         full = true;
+        wasFull = true;
         leftBytes = random.between(0, random.percent(30) ? LITTLE_ROOM_BYTES : 2L * roomForEntries);
         simulation.trace(member, "has a full disk", 0, 0, 0, null);
     }
@@ -53,13 +59,37 @@ final class SimRoom {
         return full;
     }
 
-    /** Whether there is less room than the member wants to have. */
-    boolean isShort() {
-        return isShort || full;
-    }
-
     void isShort(final boolean newlyShort) {
         isShort = newlyShort;
+        wasShort |= newlyShort;
+    }
+
+    boolean wasShort() {
+        return wasShort || wasFull;
+    }
+
+    boolean wasFull() {
+        return wasFull;
+    }
+
+    @Override
+    public long totalBytes() {
+        return 10 * WANTED_FREE_BYTES;
+    }
+
+    @Override
+    public long freeBytes() {
+        return full ? 0 : isShort ? WANTED_FREE_BYTES - 1 : 2 * WANTED_FREE_BYTES;
+    }
+
+    @Override
+    public boolean isDeleting() {
+        return false;
+    }
+
+    @Override
+    public boolean isUsingReserve() {
+        return false;
     }
 
     /** A flush hangs: what is reserved may be used up meanwhile. */

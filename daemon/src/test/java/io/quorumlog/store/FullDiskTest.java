@@ -169,16 +169,16 @@ class FullDiskTest {
     void shortDiskIsToldAndSoIsItsEnd() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory).open()) {
             final FlushThread flusher = new FlushThread(fixture.log, false, () -> {}, failures::add);
-            fixture.log.keepFree(16 * StoreLayout.MIB);
+            final long wanted = 16 * StoreLayout.MIB;
             flusher.start();
-            assertFalse(flusher.isDiskShort());
-            assertTrue(flusher.diskFreeBytes() > 16 * StoreLayout.MIB);
+            assertFalse(fixture.log.disk().freeBytes() < wanted);
+            assertTrue(fixture.log.disk().freeBytes() > 16 * StoreLayout.MIB);
 
             final Path filler = fillTheRest();
-            await().until(flusher::isDiskShort);
-            assertTrue(flusher.diskFreeBytes() < 16 * StoreLayout.MIB);
+            await().until(() -> fixture.log.disk().freeBytes() < wanted);
+            assertTrue(fixture.log.disk().freeBytes() < 16 * StoreLayout.MIB);
             Files.delete(filler);
-            await().until(() -> !flusher.isDiskShort());
+            await().until(() -> fixture.log.disk().freeBytes() >= wanted);
 
             assertTrue(flusher.stop(0, STOP_NS));
         }

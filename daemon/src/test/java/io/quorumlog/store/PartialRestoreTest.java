@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -112,6 +113,27 @@ class PartialRestoreTest {
         overwrite(backup, data, FlushedNote.NAME::equals);
 
         assertTrue(startsBlank());
+    }
+
+    @Test
+    void restoreThatRemovesTheAnchorsFileIsACopyAndNotDamage() throws IOException {
+        run(true, 3);
+        overwrite(data, backup, name -> true);
+        run(true, 100);
+
+        deleteWhatTheBackupLacks();
+        final Path first = data.resolve(FileCycle.fileName(1));
+        // Creation times are coarse: the restore has to fall into a later tick than the note.
+        await().until(() -> {
+            Files.move(
+                    Files.copy(backup.resolve(first.getFileName()), data.resolve("part")),
+                    first,
+                    StandardCopyOption.ATOMIC_MOVE);
+            return !Files.getAttribute(first, "creationTime")
+                    .equals(Files.getAttribute(data.resolve(BirthNote.NAME), "creationTime"));
+        });
+
+        assertEquals(Origin.COPY, new BirthNote(data, System::nanoTime).origin());
     }
 
     @Test

@@ -56,7 +56,12 @@ final class StoreFixture implements AutoCloseable {
     }
 
     private void openStream() {
-        stream = lock.openAt(0, intactEnd(lock.files()), 0, maxRecordBytes);
+        stream = lock.openAt(
+                0,
+                intactEnd(lock.files()),
+                0,
+                maxRecordBytes,
+                new SpaceReserve(directory, ReserveMode.IGNORE, maxRecordBytes));
         space = stream.space();
         log = new OpenedLog(lock, null, stream, new DamageRepair(directory, lock.files()));
     }

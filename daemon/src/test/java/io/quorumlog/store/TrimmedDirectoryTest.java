@@ -200,23 +200,23 @@ class TrimmedDirectoryTest {
 
     /** Else the next file would go before this one has made room. */
     @Test
-    void diskIsNotCalledShortWhileAFileIsBeingDeleted() {
+    void deletionIsReportedUntilTheLastFileIsGone() {
         try (TrimmedLog written = new TrimmedLog(directory).fillTo(FILES)) {
             written.trim(written.log.lastIndex() - 2);
             final LogSpace space = written.opened.records().space();
-            written.opened.keepFree(Long.MAX_VALUE);
-            assertTrue(space.isDiskShort());
+            assertFalse(space.isDeleting());
 
             assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
             do {
-                assertFalse(space.isDiskShort());
+                assertTrue(space.isDeleting());
                 space.deleteSome(0);
             } while (numbers(directory)[0] < FILES - 1);
+
             while (space.deleteSome(0)) {
                 // What is left of the last one.
             }
 
-            assertTrue(space.isDiskShort());
+            assertFalse(space.isDeleting());
         }
     }
 

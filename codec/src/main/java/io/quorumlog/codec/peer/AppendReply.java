@@ -33,6 +33,8 @@ public final class AppendReply extends PeerMessage {
     private static final int REFUSED = 1;
     private static final int BLANK = 2;
     private static final int DISK_SHORT = 4;
+    private static final int DISK_NEARLY_FULL = 8;
+    private static final int OVER_SIZE_LIMIT = 16;
 
     public AppendReply() {
         super(MessageKind.APPEND_REPLY, LENGTH);
@@ -108,6 +110,26 @@ public final class AppendReply extends PeerMessage {
 
     public AppendReply diskShort(final boolean on) {
         flag(FLAGS_OFFSET, DISK_SHORT, on);
+        return this;
+    }
+
+    /** Whether the follower's disk is nearly full. */
+    public boolean isDiskNearlyFull() {
+        return flag(FLAGS_OFFSET, DISK_NEARLY_FULL);
+    }
+
+    public AppendReply diskNearlyFull(final boolean on) {
+        flag(FLAGS_OFFSET, DISK_NEARLY_FULL, on);
+        return this;
+    }
+
+    /** Whether the follower's disk is nearly full, its log exceeds {@code retain-bytes}, and it can delete no file. */
+    public boolean isOverSizeLimit() {
+        return flag(FLAGS_OFFSET, OVER_SIZE_LIMIT);
+    }
+
+    public AppendReply overSizeLimit(final boolean on) {
+        flag(FLAGS_OFFSET, OVER_SIZE_LIMIT, on);
         return this;
     }
 

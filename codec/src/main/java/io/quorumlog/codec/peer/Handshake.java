@@ -35,6 +35,18 @@ import org.agrona.MutableDirectBuffer;
  *
  * {@code speaks} is the highest {@link Level} to which the sender agrees, {@code level} that of its log as far as it
  * knows it to be committed. {@code membersIndex} is kept for changes of membership, and 1.
+ *
+ * <p>Version 0.2 ends there. Later versions add:
+ *
+ * <pre>
+ *   0          2                 10      12
+ *  +----------+-----------------+-------+-----------------------------------------------------------------
+ *  | supports | retainFreeBytes | count | per peer: id (2 B), retainBytes, retainMs, retainFreeBytes
+ *  +----------+-----------------+-------+-----------------------------------------------------------------
+ * </pre>
+ *
+ * {@code supports} is the newest level of the sender's version, whatever its settings are. The list holds the retention
+ * settings that the sender has learned from other members.
  */
 public final class Handshake extends PeerMessage {
     /** "QUORUMLG", as its little-endian bytes. */
@@ -53,13 +65,23 @@ public final class Handshake extends PeerMessage {
     public static final int MEMBER_COUNT_OFFSET = INCARNATION_OFFSET + SIZE_OF_LONG;
     /** Bytes before the member ids. */
     public static final int LENGTH = MEMBER_COUNT_OFFSET + SIZE_OF_SHORT;
+    /** {@link #retainFreeBytes()} of a member whose version does not report it. */
+    public static final long NOT_REPORTED = -1;
+
+    private static final int MAX_PEERS = 16;
+    private static final int PEER_LENGTH = SIZE_OF_SHORT + 3 * SIZE_OF_LONG;
+    /** Bytes of {@code supports}, {@code retainFreeBytes} and {@code count}. */
+    private static final int EXTENSION_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_LONG;
+
     /** Bytes of the longest handshake. */
     public static final int MAX_LENGTH = LENGTH
             + MAX_MEMBERS * SIZE_OF_SHORT
             + 2 * SIZE_OF_SHORT
             + SIZE_OF_LONG
             + 2 * SIZE_OF_INT
-            + 2 * SIZE_OF_LONG;
+            + 2 * SIZE_OF_LONG
+            + EXTENSION_LENGTH
+            + MAX_PEERS * PEER_LENGTH;
 
     /** Bytes of {@code speaks}, {@code level} and {@code membersIndex}. */
     private static final int LEVELS_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_LONG;
@@ -67,6 +89,7 @@ public final class Handshake extends PeerMessage {
     private static final int BLANK = 1;
     private static final int REFUSES_DOUBLE = 2;
     private static final int PAGE_CACHE = 4;
+    private static final int NEW_CLUSTER = 8;
 
     public Handshake() {
         super(MessageKind.HANDSHAKE, LENGTH);
@@ -218,13 +241,97 @@ public final class Handshake extends PeerMessage {
         return frameLength() < retained + 2 * SIZE_OF_LONG ? 0 : Math.max(0, longAt(retained + field));
     }
 
-    /** Sets what the sender keeps of the log; the last to be set. */
+    /** Sets what the sender keeps of the log; after {@link #settings}. */
     public Handshake retention(final long bytes, final long ms) {
         final int retained = levelsOffset() + LEVELS_LENGTH + 2 * SIZE_OF_INT;
         longAt(retained, bytes);
         longAt(retained + SIZE_OF_LONG, ms);
         frameLength(retained + 2 * SIZE_OF_LONG);
         return this;
+    }
+
+    /** Whether the sender's version reports {@link #retainBytes()} and {@link #retainMs()}. */
+    public boolean reportsRetention() {
+        return frameLength() >= extensionOffset();
+    }
+
+    /** Whether the sender started with an empty log, and has met no member that has run an older version. */
+    public boolean isNewCluster() {
+        return flag(FLAGS_OFFSET, NEW_CLUSTER);
+    }
+
+    /** The newest level that the sender's version supports. Its settings may allow less: see {@link #speaks()}. */
+    public int supports() {
+        if (hasExtension()) {
+            return Math.max(speaks(), shortAt(extensionOffset()));
+        }
+        return Math.max(speaks(), reportsRetention() ? Level.RETENTION : Level.FIRST);
+    }
+
+    /** The sender's {@code retain-free-bytes}, or {@link #NOT_REPORTED}. */
+    public long retainFreeBytes() {
+        return hasExtension() ? Math.max(0, longAt(extensionOffset() + SIZE_OF_SHORT)) : NOT_REPORTED;
+    }
+
+    /** Sets the fields that version 0.2 lacks; after {@link #retention}. Only {@link #addPeer} may follow. */
+    public Handshake extension(final int supports, final boolean newCluster, final long retainFreeBytes) {
+        flag(FLAGS_OFFSET, NEW_CLUSTER, newCluster);
+        shortAt(extensionOffset(), supports);
+        longAt(extensionOffset() + SIZE_OF_SHORT, retainFreeBytes);
+        shortAt(peerOffset(0) - SIZE_OF_SHORT, 0);
+        frameLength(peerOffset(0));
+        return this;
+    }
+
+    /** Adds the retention settings that the sender has learned from another member. */
+    public Handshake addPeer(final int id, final long bytes, final long ms, final long freeBytes) {
+        final int count = peerCount();
+        if (count == MAX_PEERS) {
+            throw new IllegalArgumentException("more than " + MAX_PEERS + " peers");
+        }
+        final int peer = peerOffset(count);
+        shortAt(peer, id);
+        longAt(peer + SIZE_OF_SHORT, bytes);
+        longAt(peer + SIZE_OF_SHORT + SIZE_OF_LONG, ms);
+        longAt(peer + SIZE_OF_SHORT + 2 * SIZE_OF_LONG, freeBytes);
+        shortAt(peerOffset(0) - SIZE_OF_SHORT, count + 1);
+        frameLength(peerOffset(count + 1));
+        return this;
+    }
+
+    /** Number of other members whose retention settings the sender passes on; never more than the frame holds. */
+    public int peerCount() {
+        return hasExtension()
+                ? Math.min(shortAt(peerOffset(0) - SIZE_OF_SHORT), (frameLength() - peerOffset(0)) / PEER_LENGTH)
+                : 0;
+    }
+
+    public int peerId(final int i) {
+        return shortAt(peerOffset(i));
+    }
+
+    public long peerRetainBytes(final int i) {
+        return Math.max(0, longAt(peerOffset(i) + SIZE_OF_SHORT));
+    }
+
+    public long peerRetainMs(final int i) {
+        return Math.max(0, longAt(peerOffset(i) + SIZE_OF_SHORT + SIZE_OF_LONG));
+    }
+
+    public long peerRetainFreeBytes(final int i) {
+        return Math.max(NOT_REPORTED, longAt(peerOffset(i) + SIZE_OF_SHORT + 2 * SIZE_OF_LONG));
+    }
+
+    private boolean hasExtension() {
+        return frameLength() >= peerOffset(0);
+    }
+
+    private int peerOffset(final int i) {
+        return extensionOffset() + EXTENSION_LENGTH + i * PEER_LENGTH;
+    }
+
+    private int extensionOffset() {
+        return levelsOffset() + LEVELS_LENGTH + 2 * SIZE_OF_INT + 2 * SIZE_OF_LONG;
     }
 
     /** Sets those of the sender's settings that others must know; behind {@link #levels}. */

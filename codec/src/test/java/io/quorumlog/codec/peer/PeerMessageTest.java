@@ -275,6 +275,30 @@ final class PeerMessageTest {
     }
 
     @Test
+    void handshakePassesOnWhatItsSenderHasLearned() {
+        new Handshake()
+                .wrapAndEncode(buffer, AT, 2, 8)
+                .members(new int[] {1, 2})
+                .levels(1, 1)
+                .settings(1, 300, false)
+                .retention(5, 6)
+                .extension(2, true, 7)
+                .addPeer(1, 8, 9, Handshake.NOT_REPORTED);
+
+        final Handshake read = read(132);
+        assertEquals(2, read.supports());
+        assertTrue(read.isNewCluster());
+        assertEquals(7, read.retainFreeBytes());
+        assertEquals(1, read.peerCount());
+        assertEquals(1, read.peerId(0));
+        assertEquals(8, read.peerRetainBytes(0));
+        assertEquals(9, read.peerRetainMs(0));
+        assertEquals(Handshake.NOT_REPORTED, read.peerRetainFreeBytes(0));
+        buffer.putShort(AT + 104, (short) -1);
+        assertEquals(1, read.peerCount(), "the count is bounded by the frame");
+    }
+
+    @Test
     void handshakeMayEndWithSettings() {
         new Handshake()
                 .wrapAndEncode(buffer, AT, 2, 8)

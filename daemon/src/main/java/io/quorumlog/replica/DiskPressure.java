@@ -1,0 +1,164 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks which members are low on disk space, and how many files must be deleted for them.
+ *
+ * <p>A member asks for space only when it has deleted all that it may. Its request counts only if it had the newest
+ * {@code TRIM} by then. So a member that is slow to delete costs no more entries than a quick one.
+ */
+final class DiskPressure {
+    /** A disk is nearly full with less than this share free, and less than {@link #NEARLY_FULL_BYTES}. */
+    private static final int NEARLY_FULL_SHARE = 10;
+
+    private static final long NEARLY_FULL_BYTES = 1L << 30;
+    /** Entries within {@code retain-bytes} are deleted only at the last moment. */
+    private static final long LAST_MOMENT_BYTES = 128L << 20;
+    /** Two steps that are at most this far apart belong to one load. */
+    private static final long ONE_LOAD_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A step that follows another so soon shows that the other has freed too little. */
+    private static final long SOON_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long NO_REQUEST = -1;
+
+    private final ReplicaConfig config;
+    private final ReplicaLog log;
+    private final DiskSpace disk;
+    // By slot: the match index at which a member asked for space because of retain-free-bytes, or of retain-bytes.
+    private final long[] belowFreeBytesAt;
+    private final long[] overSizeLimitAt;
+    private final boolean[] nearlyFull;
+    private Retained limits = Retained.ALL;
+    private long stepNs;
+    private int newestFileAtStep;
+
+    DiskPressure(final ReplicaConfig config, final ReplicaLog log, final DiskSpace disk, final long nowNs) {
+        this.config = config;
+        this.log = log;
+        this.disk = disk;
+        nearlyFull = new boolean[config.members().size()];
+        belowFreeBytesAt = new long[nearlyFull.length];
+        overSizeLimitAt = new long[nearlyFull.length];
+        forgetReports();
+        stepNs = nowNs - ONE_LOAD_NS;
+    }
+
+    /** Sets the limits to which all members have consented. */
+    void limits(final Retained agreed) {
+        limits = agreed;
+    }
+
+    // This member's disk.
+
+    boolean isNearlyFull() {
+        return disk.isUsingReserve()
+                || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
+    }
+
+    /** Whether not even the deletion of the whole log would leave this much free. */
+    boolean isUnreachable(final long freeBytes) {
+        return freeBytes >= disk.totalBytes() || !disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes;
+    }
+
+    /** Whether the disk has less free than {@code retain-free-bytes}, and deleting entries is the remedy. */
+    boolean isBelowFreeBytes() {
+        final long wanted = limits.freeBytes();
+        if (wanted <= 0 || wanted >= disk.totalBytes() || disk.isDeleting()) {
+            return false;
+        }
+        // If other files make the value unreachable, entries are deleted only to keep the disk from filling.
+        return disk.isUsingReserve() || disk.freeBytes() < wanted && (!isUnreachable(wanted) || isNearlyFull());
+    }
+
+    /** A log stays above its limit if its oldest files can only be deleted together with newer ones. */
+    private boolean isOverSizeLimit() {
+        return limits.bytes() > 0
+                && !disk.isDeleting()
+                && isNearlyFull()
+                && disk.freeBytes() < LAST_MOMENT_BYTES
+                && log.bytes() > limits.bytes();
+    }
+
+    /** Tells the leader about this member's disk. */
+    void report(final AppendReply reply) {
+        reply.diskShort(isBelowFreeBytes() && !log.isTrimUnderWay())
+                .overSizeLimit(isOverSizeLimit() && !log.isTrimUnderWay())
+                .diskNearlyFull(isNearlyFull());
+    }
+
+    // All disks, as a leader knows them.
+
+    void onReply(final int member, final AppendReply reply) {
+        final int slot = config.slotOf(member);
+        if (slot >= 0) {
+            belowFreeBytesAt[slot] = reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
+            overSizeLimitAt[slot] = reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
+            nearlyFull[slot] = reply.isDiskNearlyFull();
+        }
+    }
+
+    void forgetReport(final int member) {
+        final int slot = config.slotOf(member);
+        belowFreeBytesAt[slot] = NO_REQUEST;
+        overSizeLimitAt[slot] = NO_REQUEST;
+        nearlyFull[slot] = false;
+    }
+
+    /** Only a leader receives reports, so those of an earlier term of office are stale. */
+    void forgetReports() {
+        Arrays.fill(belowFreeBytesAt, NO_REQUEST);
+        Arrays.fill(overSizeLimitAt, NO_REQUEST);
+        Arrays.fill(nearlyFull, false);
+    }
+
+    boolean isAnyNearlyFull() {
+        for (final boolean each : nearlyFull) {
+            if (each) {
+                return true;
+            }
+        }
+        return isNearlyFull();
+    }
+
+    /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */
+    int memberBelowFreeBytes() {
+        return limits.freeBytes() > 0 ? requester(belowFreeBytesAt, isBelowFreeBytes()) : 0;
+    }
+
+    /** A member whose nearly full disk needs space now because of {@code retain-bytes}; 0 if there is none. */
+    int memberOverSizeLimit() {
+        return limits.bytes() > 0 ? requester(overSizeLimitAt, isOverSizeLimit()) : 0;
+    }
+
+    private int requester(final long[] askedAt, final boolean isOwnNeed) {
+        if (log.nextFirstIndex() > Math.max(1, log.firstIndex())) {
+            return 0;
+        }
+        for (int slot = 0; slot < askedAt.length; slot++) {
+            if (askedAt[slot] >= log.trimIndex()) {
+                return config.members().get(slot).id();
+            }
+        }
+        return isOwnNeed && !log.isTrimUnderWay() ? config.memberId() : 0;
+    }
+
+    /**
+     * Takes a step. A heavy load fills several files before a step has freed space. So a step frees as many files as
+     * were begun since the last one, and at least one.
+     *
+     * @return the index below which the log is to be trimmed
+     */
+    long step(final long nowNs) {
+        final long sinceNs = nowNs - stepNs;
+        final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
+        stepNs = nowNs;
+        newestFileAtStep = log.newestFile();
+        return log.beginThatFrees(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
+    }
+}

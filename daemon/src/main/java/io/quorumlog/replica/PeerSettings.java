@@ -1,0 +1,118 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * The settings of all members, as far as this one has learned them. They count while a member is away. Allocates only
+ * when a connection begins.
+ */
+final class PeerSettings {
+    private final ReplicaConfig config;
+    private final Surroundings surroundings;
+    private final Map<Integer, Integer> levels = new TreeMap<>();
+    private final Map<Integer, Retained> retention = new TreeMap<>();
+    private boolean isNewCluster;
+    private KnownPeers saved;
+    private Retained mostGenerous;
+    private int unknownMember;
+    private int lowestLevel;
+    private int version;
+
+    PeerSettings(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings) {
+        this.config = config;
+        this.surroundings = surroundings;
+        saved = surroundings.knownPeers();
+        levels.putAll(saved.levels());
+        retention.putAll(saved.retention());
+        levels.keySet().removeIf(id -> !isPeer(id));
+        retention.keySet().removeIf(id -> !isPeer(id));
+        isNewCluster = config.maxLevel() == Level.NEWEST
+                && log.level() < Level.NEWEST
+                && (log.lastIndex() == 0 || saved.isNewCluster());
+        onChange();
+    }
+
+    private boolean isPeer(final int id) {
+        return id != config.memberId() && config.slotOf(id) >= 0;
+    }
+
+    void onGreeting(final int member, final MemberSettings settings) {
+        levels.put(member, settings.speaks());
+        isNewCluster &= settings.isNewCluster();
+        settings.retention().forEach((id, theirs) -> {
+            if (id == member) {
+                retention.put(id, theirs);
+            } else if (isPeer(id) && !surroundings.isConnected(id)) {
+                // That member may have changed its settings while this one was down. Either report may be the newer
+                // one.
+                retention.merge(id, theirs, Retained::mostGenerous);
+            }
+        });
+        onChange();
+    }
+
+    private void onChange() {
+        version++;
+        mostGenerous = retention.values().stream().reduce(config.retention(), Retained::mostGenerous);
+        lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
+        unknownMember = config.members().stream()
+                .mapToInt(ReplicaConfig.Member::id)
+                .filter(id -> isPeer(id) && !retention.containsKey(id))
+                .findFirst()
+                .orElse(0);
+        final KnownPeers known = new KnownPeers(isNewCluster, levels, retention);
+        if (!known.equals(saved)) {
+            saved = known;
+            surroundings.save(known);
+        }
+    }
+
+    /** Changes whenever anything may have been learned. */
+    int version() {
+        return version;
+    }
+
+    boolean isNewCluster() {
+        return isNewCluster;
+    }
+
+    /** The most generous value of each setting, among this member and all whose settings are known. */
+    Retained mostGenerous() {
+        return mostGenerous;
+    }
+
+    /** A member whose retention settings were never learned; 0 if there is none. */
+    int unknownMember() {
+        return unknownMember;
+    }
+
+    /** The lowest level to which another member agreed when it was last connected. */
+    int lowestLevel() {
+        return lowestLevel;
+    }
+
+    /** The settings of this member and of all that are known, by ID. */
+    Map<Integer, Retained> all() {
+        final Map<Integer, Retained> all = new TreeMap<>(retention);
+        all.put(config.memberId(), config.retention());
+        return all;
+    }
+
+    /** The member whose value of a setting is in effect: this one, unless another is more generous. */
+    int memberThatSets(final ToLongFunction<Retained> setting) {
+        final long value = setting.applyAsLong(mostGenerous);
+        if (setting.applyAsLong(config.retention()) != value) {
+            for (final Map.Entry<Integer, Retained> peer : retention.entrySet()) {
+                if (setting.applyAsLong(peer.getValue()) == value) {
+                    return peer.getKey();
+                }
+            }
+        }
+        return config.memberId();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorumlog.store;
+
+import java.nio.file.Path;
+
+/**
+ * A file that holds back disk space, so that a node on a full disk can still start and trim its log. A leader accepts no
+ * appends while any of it is in use. A follower may use a part to catch up to the {@code TRIM} entry. Client entries
+ * never get the rest, however often the node restarts. Thread-safe.
+ */
+final class SpaceReserve {
+    static final String NAME = "RESERVE";
+
+    private static final int UNITS = 5;
+    /** Enough to extend the current file and to prepare the next one. */
+    private static final int UNITS_FOR_A_START = 2;
+    /** A unit is at most this share of a small disk. */
+    private static final int DISK_SHARE = 32;
+    /** For the small files of a start, such as the native library and BIRTH. */
+    private static final long SLACK_BYTES = StoreLayout.MIB;
+
+    private final Path directory;
+    private final FileSpace files;
+    private final ReserveMode mode;
+    private final long unitBytes;
+    private volatile long bytes;
+
+    SpaceReserve(final Path directory, final ReserveMode mode, final long maxRecordBytes) {
+        this.directory = directory;
+        this.mode = mode;
+        files = new FileSpace(directory);
+        final long diskBytes = directory.toFile().getTotalSpace();
+        unitBytes = mode == ReserveMode.IGNORE
+                ? 0
+                : FileSpace.roundUp(
+                        Math.min(StoreLayout.stepBytes(maxRecordBytes, 0, diskBytes), diskBytes / DISK_SHARE));
+        bytes = directory.resolve(NAME).toFile().length();
+    }
+
+    /** Whether a part of the reserve is in use. */
+    boolean isInUse() {
+        return bytes < UNITS * unitBytes;
+    }
+
+    long missingBytes() {
+        return Math.max(0, UNITS * unitBytes - bytes);
+    }
+
+    /** Whether so little is left that client entries must not be written. */
+    boolean isLow() {
+        return bytes < UNITS_FOR_A_START * unitBytes;
+    }
+
+    /**
+     * Allocates the file from its first byte, because a restored file may be sparse.
+     *
+     * @throws NoSpaceException if the disk is too full, and the reserve may not be used
+     */
+    synchronized void allocate() {
+        bytes = 0;
+        try {
+            while (isInUse()) {
+                grow();
+            }
+        } catch (final NoSpaceException e) {
+            if (mode != ReserveMode.USE) {
+                throw e;
+            }
+        }
+    }
+
+    /** Takes space back as far as the log keeps {@code leaveBytes} for itself. */
+    synchronized boolean refill(final long leaveBytes) {
+        final long before = bytes;
+        try {
+            while (isInUse() && directory.toFile().getUsableSpace() >= unitBytes + leaveBytes) {
+                grow();
+            }
+        } catch (final NoSpaceException takenMeanwhile) {
+            // The next call tries again.
+        }
+        return bytes > before;
+    }
+
+    private void grow() {
+        final long target = Math.min(UNITS * unitBytes, bytes + unitBytes);
+        files.allocate(NAME, bytes, target);
+        bytes = target;
+    }
+
+    /** Frees one unit for the log; false if there is none to use. */
+    boolean release() {
+        return release(unitBytes);
+    }
+
+    /** Frees space for small files if the disk has none. Needs no native code. */
+    void ensureSlack() {
+        if (directory.toFile().getUsableSpace() < SLACK_BYTES) {
+            release(SLACK_BYTES);
+        }
+    }
+
+    private synchronized boolean release(final long wanted) {
+        if (mode != ReserveMode.USE || bytes == 0) {
+            return false;
+        }
+        bytes = Math.max(0, bytes - wanted);
+        files.trim(NAME, bytes);
+        return true;
+    }
+}
