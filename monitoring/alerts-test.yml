@@ -286,3 +286,58 @@ tests:
               peer: "3"
             exp_annotations:
               summary: Member 3 of quorumlog lacks 500k entries
+
+  - name: All targets of one cluster vanish from service discovery
+    interval: 15s
+    input_series:
+      - series: up{job="quorumlog", instance="node1:7500"}
+        values: "1x7 stale"
+      - series: up{job="quorumlog-other", instance="node4:7500"}
+        values: "1x47"
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: QuorumlogNoTargets
+      - eval_time: 10m
+        alertname: QuorumlogNoTargets
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: quorumlog
+            exp_annotations:
+              summary: Prometheus finds no member of quorumlog
+
+  - name: Service discovery has never found a target
+    interval: 15s
+    input_series:
+      - series: up{job="prometheus", instance="localhost:9090"}
+        values: "1x47"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorumlogNoTargets
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: Prometheus finds no member of any quorumlog cluster
+
+  - name: retain-free-bytes keeps up on one disk, and does not on another
+    interval: 1m
+    input_series:
+      - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node1:7500"}
+        values: "950000000x60"
+      - series: quorumlog_retain_free_bytes{job="quorumlog", instance="node1:7500"}
+        values: "1000000000x60"
+      - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node2:7500"}
+        values: "400000000x60"
+      - series: quorumlog_retain_free_bytes{job="quorumlog", instance="node2:7500"}
+        values: "1000000000x60"
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: QuorumlogDiskFillsUp
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: quorumlog
+              instance: node2:7500
+            exp_annotations:
+              summary: The disk of node2:7500 is full, or will be within four hours; the node then stops

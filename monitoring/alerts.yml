@@ -18,6 +18,23 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has no leader: nothing can be appended"
 
+      - alert: QuorumlogNoTargets
+        # Service discovery drops targets whose names vanish, and with them the series that all other alerts need.
+        # The first part names a job that was there within a day; the second fires for as long as there is none at all.
+        expr: |
+          (
+              count by (job) (up{job=~"quorumlog.*"})
+            or
+              0 * count by (job) (last_over_time(up{job=~"quorumlog.*"}[1d]))
+          ) == 0
+          or
+          (absent(up{job=~"quorumlog.*"}) unless on () last_over_time(up{job=~"quorumlog.*"}[1d]))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus finds no member of {{ or $labels.job \"any quorumlog cluster\" }}"
+
       - alert: QuorumlogMemberDown
         expr: up{job=~"quorumlog.*"} == 0
         for: 1m
@@ -66,10 +83,14 @@ groups:
           summary: "One in a hundred flushes takes {{ $value | humanizeDuration }} on {{ $labels.instance }}"
 
       - alert: QuorumlogDiskFillsUp
+        # A disk that retain-free-bytes manages hovers around that value. It alerts when it falls below half of it.
         expr: |
-          quorumlog_disk_free_bytes < 2e9
-          or
-          predict_linear(quorumlog_disk_free_bytes[1h], 4 * 3600) < 0
+          (
+              quorumlog_disk_free_bytes < 2e9
+            or
+              predict_linear(quorumlog_disk_free_bytes[1h], 4 * 3600) < 0
+          )
+          unless (quorumlog_retain_free_bytes != 0 and quorumlog_disk_free_bytes >= quorumlog_retain_free_bytes / 2)
         for: 5m
         labels:
           severity: critical
