@@ -17,7 +17,8 @@ final class FileIdentity implements AutoCloseable {
     private static final int INODE_OFFSET = 32;
     private static final int DEVICE_OFFSET = 136;
 
-    private static final MemoryIO MEMORY = MemoryIO.getInstance();
+    // Not static: keyOf runs before the native library may be loaded.
+    private final MemoryIO memory = MemoryIO.getInstance();
 
     private final Path path;
     private final Object key;
@@ -33,10 +34,10 @@ final class FileIdentity implements AutoCloseable {
         this.path = path.toAbsolutePath();
         this.key = key;
         name = LibC.Name.of(this.path);
-        result = MEMORY.allocateMemory(STATX_BYTES, true);
+        result = memory.allocateMemory(STATX_BYTES, true);
         hasStatx = name.statx(result) && hasSameKey();
-        inode = MEMORY.getLong(result + INODE_OFFSET);
-        device = MEMORY.getLong(result + DEVICE_OFFSET);
+        inode = memory.getLong(result + INODE_OFFSET);
+        device = memory.getLong(result + DEVICE_OFFSET);
     }
 
     /** The file system's key for the file at a path; null if it has none. */
@@ -52,8 +53,8 @@ final class FileIdentity implements AutoCloseable {
     boolean isUnchanged() throws IOException {
         final boolean isSameInode = hasStatx
                 && name.statx(result)
-                && MEMORY.getLong(result + INODE_OFFSET) == inode
-                && MEMORY.getLong(result + DEVICE_OFFSET) == device;
+                && memory.getLong(result + INODE_OFFSET) == inode
+                && memory.getLong(result + DEVICE_OFFSET) == device;
         return isSameInode || hasSameKey();
     }
 
@@ -68,6 +69,6 @@ final class FileIdentity implements AutoCloseable {
     @Override
     public void close() {
         name.close();
-        MEMORY.freeMemory(result);
+        memory.freeMemory(result);
     }
 }
