@@ -56,6 +56,10 @@ enum Fault {
     CHANGED_TIMEOUT,
     /** A member starts with other retention settings than the others. */
     CHANGED_RETENTION,
+    /** A member starts without what it had learned of the others' settings. */
+    LOST_PEERS_FILE,
+    /** One member goes down for the rest of the faults, and the others restart without it. */
+    LONG_ABSENCE,
     /** A member starts with another program than before, newer or older. */
     OTHER_PROGRAM,
     /** Just when a leader raises the level, all others go down, and perhaps come back with the old program. */

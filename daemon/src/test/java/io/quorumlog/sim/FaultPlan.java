@@ -140,6 +140,8 @@ final class FaultPlan {
     final long retainFreeBytes;
     /** Members start with retention settings that differ from the plan's. */
     final boolean mixedRetention;
+    /** Handshakes carry the sender's own retention settings only, as those of version 0.2 do. */
+    final boolean ownSettingsOnly;
     /** Of the requests. */
     final int trimPercent;
 
@@ -239,6 +241,7 @@ final class FaultPlan {
         crowds = random.percent(15);
         retainFreeBytes = trims ? SimRoom.WANTED_FREE_BYTES : 0;
         mixedRetention = trims && random.percent(30);
+        ownSettingsOnly = mixedRetention && random.percent(70);
     }
 
     /** The longest election timeout that a member may have. */

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -67,6 +68,7 @@ final class SimNode implements Surroundings {
     private int program;
 
     private int timeouts = 1;
+    private boolean isAbsent;
     private Retained retained;
     private KnownPeers knownPeers = KnownPeers.NONE;
     private final RetentionNeedsConsent consent;
@@ -160,7 +162,7 @@ final class SimNode implements Surroundings {
 
     /** Starts the process on what the disk kept, unless it runs. */
     void start() {
-        if (isUp()) {
+        if (isUp() || isAbsent && !simulation.isHealed()) {
             return;
         }
         if (disk.room().isFull()) {
@@ -170,6 +172,9 @@ final class SimNode implements Surroundings {
             return;
         }
         process++;
+        if (process == 1 && id == 1 && simulation.plan().mixedRetention && random.percent(70)) {
+            simulation.queue().after(simulation.plan().durationNs / 3, this::beginLongAbsence);
+        }
         if (simulation.plan().mostTimeouts > 1 && !simulation.isHealed() && simulation.happens(Fault.CHANGED_TIMEOUT)) {
             timeouts = random.percent(50) ? 1 : simulation.plan().mostTimeouts;
         }
@@ -186,6 +191,7 @@ final class SimNode implements Surroundings {
                     plan.retainMs * generosity(),
                     plan.retainFreeBytes * Math.min(1, generosity()));
         }
+
         config = config(timeouts);
         paused = false;
         stopping = false;
@@ -232,6 +238,24 @@ final class SimNode implements Surroundings {
         clocks = new SimClockLinks(simulation, this, replica);
         simulation.network().onStart(id);
         wake();
+    }
+
+    private void beginLongAbsence() {
+        if (!simulation.isHealed() && simulation.happens(Fault.LONG_ABSENCE)) {
+            isAbsent = true;
+            final boolean forget = random.percent(50) && simulation.happens(Fault.LOST_PEERS_FILE);
+            for (int member = 1; member <= simulation.plan().members; member++) {
+                simulation.node(member).crash("member " + id + " goes down for long");
+                if (forget) {
+                    simulation.node(member).forgetPeers();
+                }
+            }
+        }
+    }
+
+    private void forgetPeers() {
+        knownPeers = KnownPeers.NONE;
+        consent.onDiskLost();
     }
 
     /** A factor for a retention setting; 0 turns it off. */
@@ -405,8 +429,7 @@ final class SimNode implements Surroundings {
 
     private void loseDisk() {
         disk.wipe();
-        knownPeers = KnownPeers.NONE;
-        consent.onDiskLost();
+        forgetPeers();
         watch.onWipe();
         wipes++;
     }
@@ -548,7 +571,16 @@ final class SimNode implements Surroundings {
 
     /** What its handshake says. */
     MemberSettings settings() {
-        return replica.settings();
+        final MemberSettings all = replica.settings();
+        return simulation.plan().ownSettingsOnly
+                ? new MemberSettings(
+                        all.blank(),
+                        all.electionTimeoutNs(),
+                        all.speaks(),
+                        all.supports(),
+                        all.isNewCluster(),
+                        Map.of(id, retained))
+                : all;
     }
 
     /** Whether it would have nothing to do with a member that speaks no more than this. */

@@ -84,7 +84,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
-            395,
+            880,
             100,
             Set.of("Liveness", "Succession"),
             "raft/Raft.java",
@@ -93,7 +93,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_READS_BEFORE_IT_COMMITS(
             "15",
             "a new leader answers reads before it knows what is committed",
-            341,
+            438,
             100,
             Set.of("LastIsLinearizable", "ToldTruth", "ReadsSeeWhatWasTold"),
             "raft/Leader.java",
@@ -166,7 +166,7 @@ enum SourceDefect implements KnownMistake {
     LEVEL_THAT_OUTLIVES_ITS_ENTRY(
             "40",
             "a new level comes into force though its entry was superseded",
-            40,
+            350,
             100,
             Set.of("LevelIsAgreed"),
             "log/LogState.java",
@@ -247,8 +247,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_IGNORES_OTHER_MEMBERS(
             "",
             "a leader trims by its own retention settings alone",
-            1,
-            400,
+            125,
+            100,
             Set.of("RetentionNeedsConsent"),
             "replica/Retention.java",
             "isWaiting ? Retained.ALL : peers.mostGenerous()",
@@ -256,8 +256,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_FORGETS_SETTINGS_AT_A_RESTART(
             "",
             "after a restart, a member assumes that the others have its own settings",
-            1,
-            400,
+            854,
+            100,
             Set.of("RetentionNeedsConsent"),
             "replica/PeerSettings.java",
             "retention.putAll(saved.retention());",
@@ -265,8 +265,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_SKIPS_UNKNOWN_MEMBERS(
             "",
             "a leader trims although it has never learned the settings of a member",
-            1,
-            400,
+            268,
+            100,
             Set.of("RetentionNeedsConsent"),
             "replica/Retention.java",
             "isWaiting = peers.unknownMember() != 0",
@@ -274,8 +274,8 @@ enum SourceDefect implements KnownMistake {
     FREE_BYTES_WITHOUT_CONSENT(
             "",
             "retain-free-bytes deletes entries although a member has it off",
-            1,
-            400,
+            152,
+            100,
             Set.of("RetentionNeedsConsent"),
             "replica/ReplicaConfig.java",
             "isReportedByBoth ? Math.min(",
@@ -283,8 +283,8 @@ enum SourceDefect implements KnownMistake {
     EXPIRY_OF_A_WHOLE_FILE(
             "",
             "entries that have not expired are trimmed with the older ones in their file",
-            1,
-            400,
+            21,
+            100,
             Set.of("RetentionNeedsConsent"),
             "replica/Expiry.java",
             "log.reader().timestampMs(middle) < cutoffMs",
