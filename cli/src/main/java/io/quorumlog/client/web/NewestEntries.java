@@ -15,6 +15,7 @@ final class NewestEntries implements Runnable {
     private static final int SHOWN = 50;
     private static final long PAUSE_MS = 200;
     private static final long SECOND_MS = 1000;
+    private static final long OUT_OF_TOUCH_MS = 3000;
 
     /** Of its time, a fourth at most goes into reading: entries may be large. */
     private static final int PAUSE_PER_READ = 3;
@@ -29,6 +30,7 @@ final class NewestEntries implements Runnable {
     private long toldMore;
     private boolean isCounting; // entries came within the last second
     private String clusterId = "";
+    private long lookedMs;
     private volatile long appended = ClusterWatch.NEVER;
     private volatile byte[] event; // null: nothing was read yet
 
@@ -62,7 +64,10 @@ final class NewestEntries implements Runnable {
     }
 
     private void look(long nowMs) {
-        if (!cluster.clusterId().equals(clusterId)) {
+        // While no member answered, or nobody looked, the cluster may have been restored from a backup.
+        boolean wasOutOfTouch = cluster.lastClientIndex() == ClusterWatch.NEVER || nowMs - lookedMs > OUT_OF_TOUCH_MS;
+        lookedMs = nowMs;
+        if (wasOutOfTouch || !cluster.clusterId().equals(clusterId)) {
             clusterId = cluster.clusterId();
             window = Window.EMPTY;
             lastSecond.clear();

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -351,6 +352,23 @@ class WebConsoleTest {
             stream.next("entries", data -> data.startsWith("{\"entries\":[{\"index\":1,"));
             node.log().clear();
             node.ofCluster("b".repeat(32));
+            stream.next("entries", NO_ENTRIES::equals);
+        }
+    }
+
+    @Test
+    void pageReadsTheEntriesAgainAfterAllMembersWereDown() throws IOException {
+        node.log().addAll(List.of("a", "b"));
+
+        try (Browser.Stream stream = browser().events()) {
+            stream.next("entries", data -> data.contains("\"index\":2,"));
+            node.fallSilent();
+            stream.next("cluster", data -> data.contains("\"problem\":\"connected, but silent\""));
+            node.log().clear(); // as a restore of an older backup does
+            // Staying down for several looks is part of the case: a restart takes at least that long.
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            node.speakAgain();
+
             stream.next("entries", NO_ENTRIES::equals);
         }
     }
