@@ -63,7 +63,8 @@ final class DiskPressure {
 
     /** Whether not even the deletion of the whole log would leave this much free. */
     boolean isUnreachable(final long freeBytes) {
-        return freeBytes >= disk.totalBytes() || !disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes;
+        return freeBytes > 0
+                && (freeBytes >= disk.totalBytes() || !disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes);
     }
 
     /** Whether the disk has less free than {@code retain-free-bytes}, and deleting entries is the remedy. */
