@@ -162,6 +162,13 @@ final class DamagedFilesIT {
         for (int id = 1; id <= 2; id++) {
             assertEquals(0, cluster.terminate(id));
             Files.write(logFile(id), whole.get(id));
+            // An older log file is a restore, and a restored member counts only if the operator vouches for it.
+            final Path output = cluster.directory().resolve("trust-copy-" + id + ".log");
+            try (NodeProcess trust = Version.TODAY.startNode(
+                    output, "--trust-copy", "--data-dir", cluster.dataDir(id).toString())) {
+                assertEquals(0, trust.awaitExit(), trust::output);
+                assertTrue(trust.output().contains("\ntrusted "), trust::output);
+            }
             cluster.start(id);
         }
 
