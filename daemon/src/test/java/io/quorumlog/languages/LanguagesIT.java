@@ -160,8 +160,13 @@ final class LanguagesIT {
 
     private static String position(final Path directory) {
         try {
-            // The text client writes the cluster's id in front.
-            return Files.readString(directory.resolve("position")).strip().replaceFirst("^[0-9a-f]+ ", "");
+            // The CLI writes the cluster ID before the index, and term and timestamp on a second line.
+            return Files.readString(directory.resolve("position"))
+                    .lines()
+                    .findFirst()
+                    .orElse("")
+                    .strip()
+                    .replaceFirst("^[0-9a-f]+ ", "");
         } catch (final IOException notYet) {
             return "";
         }
