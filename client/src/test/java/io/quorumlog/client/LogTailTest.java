@@ -221,13 +221,13 @@ class LogTailTest {
     }
 
     @Test
-    void subscriptionEndsAtAnotherHistory() {
+    void subscriptionEndsAtAnotherHistory() throws Exception {
         append(1, 3);
         try (Subscription subscription = client.tailAfter(new Position("", 2, 9, 9), entry -> {})) {
             Throwable end = subscription
                     .ended()
                     .handle((none, thrown) -> thrown.getCause())
-                    .join();
+                    .get(10, TimeUnit.SECONDS);
             assertEquals(HistoryChangedException.class, end.getClass());
         }
     }
