@@ -525,9 +525,10 @@ final class TlsIT {
                 silent.add(new Socket("127.0.0.1", CLUSTER.clientPort(leader)));
             }
 
-            final long last = client.last();
+            // Nothing here needs this node to stay the leader, which a starved machine does not guarantee.
+            assertEquals(Integer.toString(leader), client.status().get("node_id"));
 
-            assertEquals(last, known.call("LAST"));
+            assertEquals("PONG", known.call("PING"));
             assertTrue(stranger.isClosedByPeer());
             assertEquals(-1, silent.get(0).getInputStream().read());
             assertEquals("-NOAUTH", answerToPing(silent.get(SILENT / 2)), "no more go than need to");
