@@ -209,6 +209,15 @@ tests:
         values: "8640000x60"
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node2:7500"}
         values: "864000x60"
+      # Nodes 3 and 4 have six-day certificates: a fresh one, and one with a day left.
+      - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node3:7500"}
+        values: "518400x60"
+      - series: quorumlog_tls_certificate_warning_timestamp_seconds{job="quorumlog", instance="node3:7500"}
+        values: "388800x60"
+      - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node4:7500"}
+        values: "86400x60"
+      - series: quorumlog_tls_certificate_warning_timestamp_seconds{job="quorumlog", instance="node4:7500"}
+        values: "0x60"
     alert_rule_test:
       - eval_time: 30m
         alertname: QuorumlogCertificateExpires
@@ -218,7 +227,13 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: The certificate of node2:7500 expires in 9d 23h 30m 0s
+              summary: A certificate of node2:7500 expires in 9d 23h 30m 0s
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+              instance: node4:7500
+            exp_annotations:
+              summary: A certificate of node4:7500 expires in 23h 30m 0s
       - eval_time: 30m
         alertname: QuorumlogSlowDisk
         exp_alerts:

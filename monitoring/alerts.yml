@@ -119,8 +119,11 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} damaged files"
 
       - alert: QuorumlogCertificateExpires
-        expr: quorumlog_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        # The node scales its warning time by the certificate's lifetime. Version 0.2 has none, and gets 14 days.
+        expr: >-
+          quorumlog_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+          unless quorumlog_tls_certificate_warning_timestamp_seconds > time()
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"

@@ -1,7 +1,6 @@
 /** TLS for sockets that do not block. */
 @SuppressWarnings("requires-automatic")
 module io.quorumlog.tls {
-    requires java.naming;
     requires tls.channel;
 
     exports io.quorumlog.tls;

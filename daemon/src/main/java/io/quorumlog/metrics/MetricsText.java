@@ -58,8 +58,16 @@ public final class MetricsText {
                 "Files of the log that were found damaged since the start.",
                 node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
-            metric("tls_certificate_expiry_timestamp_seconds", GAUGE, "When the node's certificate expires.");
+            metric(
+                    "tls_certificate_expiry_timestamp_seconds",
+                    GAUGE,
+                    "When the first of the node's certificate, its issuers and the CAs in tls-ca expires.");
             sample(node.certificateExpiryMs() / MS_PER_SECOND);
+            metric(
+                    "tls_certificate_warning_timestamp_seconds",
+                    GAUGE,
+                    "When the renewal of one of these certificates is overdue.");
+            sample(node.certificateWarningMs() / MS_PER_SECOND);
         }
     }
 

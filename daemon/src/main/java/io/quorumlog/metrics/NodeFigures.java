@@ -8,7 +8,8 @@ package io.quorumlog.metrics;
  * @param flushes null while the log is read
  * @param diskFreeBytes where the log is; {@link ProcessFigures#UNKNOWN}
  * @param damagedFiles found while the node runs
- * @param certificateExpiryMs milliseconds since 1970; {@link ProcessFigures#UNKNOWN} without TLS
+ * @param certificateExpiryMs when the first certificate expires, in milliseconds since 1970; {@link ProcessFigures#UNKNOWN} without TLS
+ * @param certificateWarningMs when the first renewal is overdue, likewise
  */
 public record NodeFigures(
         int nodeId,
@@ -20,4 +21,5 @@ public record NodeFigures(
         long diskFreeBytes,
         long damagedFiles,
         long certificateExpiryMs,
+        long certificateWarningMs,
         ProcessFigures process) {}

@@ -31,6 +31,9 @@ final class ClientConnection extends Connection implements ReplyOutput {
     private final long begunNs;
     private ClientSession session;
 
+    /** The user name in the client's certificate, until it is logged as unknown; null without a certificate. */
+    private String certificateName;
+
     /** What the session has not consumed; null if there is nothing. */
     private Chunk held;
 
@@ -82,8 +85,8 @@ final class ClientConnection extends Connection implements ReplyOutput {
     void begin(final Sessions sessions) {
         final SocketAddress remote = Sockets.remote(channel);
         final X509Certificate certificate = wire().certificate();
-        final String user = certificate == null ? null : CertificateNames.commonName(certificate);
-        session = sessions.open(this, new Visitor(Sockets.describe(remote), Sockets.isLocal(remote), user));
+        certificateName = certificate == null ? null : CertificateNames.identity(certificate);
+        session = sessions.open(this, new Visitor(Sockets.describe(remote), Sockets.isLocal(remote), certificateName));
     }
 
     // Input.
@@ -453,11 +456,17 @@ final class ClientConnection extends Connection implements ReplyOutput {
      * finished and its last reply is written.
      */
     private void settle() {
+        if (certificateName != null && session.isUnidentified()) {
+            clients.logUnknownCertificate(this, certificateName);
+            certificateName = null;
+        }
         if (session.isFinished() && !isFinished) {
             isFinished = true;
             releaseHeld();
             if (session.isHttp()) {
                 clients.logForeign(this, "HTTP is not spoken here");
+            } else if (session.isTlsHello()) {
+                clients.logForeign(this, "the client uses TLS, and this connection does not; see tls-clients");
             } else if (session.isProxied()) {
                 clients.logForeign(this, "the PROXY protocol is not spoken here; turn it off for this port");
             }

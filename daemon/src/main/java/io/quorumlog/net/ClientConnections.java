@@ -49,6 +49,8 @@ final class ClientConnections {
 
     private final ArrayDeque<ClientConnection> lingering = new ArrayDeque<>();
     private final LogThrottle foreign = new LogThrottle(3, TimeUnit.SECONDS.toNanos(5));
+    private final LogThrottle unknownCertificates = new LogThrottle(10, TimeUnit.SECONDS.toNanos(5));
+
     private ClientConnection[] all = new ClientConnection[64];
     private int count;
     private int readBytes = NetLimits.CLIENT_READ_BYTES_PER_TURN;
@@ -481,6 +483,16 @@ final class ClientConnections {
     private void logForeign(final String address, final String what) {
         if (foreign.permits(nowNs)) {
             LOG.warn("port=client from={} closed=\"{}\"{}", address, what, foreign.omitted());
+        }
+    }
+
+    void logUnknownCertificate(final ClientConnection connection, final String name) {
+        if (unknownCertificates.permits(nowNs)) {
+            LOG.warn(
+                    "port=client from={} certificate=\"matches no user who may log in by certificate\" name=\"{}\"{}",
+                    Sockets.remoteAddress(connection.channel),
+                    name,
+                    unknownCertificates.omitted());
         }
     }
 

@@ -359,7 +359,7 @@ final class TlsGate implements AutoCloseable {
     /** @return how the connection goes on; null if something must come or go before */
     private Wire advance(final Guest guest) throws IOException {
         if (guest.tls == null && guest.dialed != null) {
-            guest.tls = TlsStream.member(guest.socket, context.current());
+            guest.tls = TlsStream.member(guest.socket, context);
         } else if (guest.tls == null) {
             final FirstBytes.Language language = guest.first.listen();
             if (language == FirstBytes.Language.PLAIN) {

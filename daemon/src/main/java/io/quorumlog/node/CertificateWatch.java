@@ -1,45 +1,53 @@
 package io.quorumlog.node;
 
 import io.quorumlog.net.TlsSettings;
+import io.quorumlog.net.TlsUse;
+import io.quorumlog.tls.CertificateExpiry;
+import io.quorumlog.tls.CertificateUse;
 import io.quorumlog.tls.TlsContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a renewed certificate from its files, and says in good time that one expires. A thread of its own reads the files
- * every five seconds: so it does not matter how they were replaced. Wrong files change nothing, and are reported once.
+ * Loads renewed certificates, and warns before one expires. Its thread reads the files every five seconds, so it does not
+ * matter how they were replaced. Invalid files change nothing, and are reported once.
  */
 final class CertificateWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
+
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final Duration GOOD_TIME = Duration.ofDays(14);
     private static final Duration PAUSE_OF_WARNINGS = Duration.ofDays(1);
 
     private final TlsContext context;
-    private Instant warned = Instant.MIN;
+    private final Map<CertificateExpiry, Instant> warned = new HashMap<>();
 
     CertificateWatch(final TlsContext context) {
         this.context = context;
+        context.warnings().forEach(LOG::warn);
     }
 
     /**
-     * Reads the files, if a port speaks TLS, and goes on to watch them.
+     * Reads the files if a port uses TLS, and starts to watch them.
      *
-     * @throws ConfigException if something is wrong with one of them
+     * @throws ConfigException if one of them is invalid
      */
-    static TlsSettings begin(final NodeConfig.Tls tls) {
+    static TlsSettings begin(final NodeConfig.Tls tls, final ClusterSpec.Member self) {
         if (!tls.isUsed()) {
             return TlsSettings.NONE;
         }
+        final CertificateUse use = new CertificateUse(
+                tls.peers() == TlsUse.OFF ? null : self.peer().host(),
+                tls.clients() == TlsUse.OFF ? null : self.client().host());
         final TlsContext context;
         try {
-            context = TlsContext.open(tls.files());
+            context = TlsContext.open(tls.files(), use);
         } catch (final IOException e) {
             throw new ConfigException(e.getMessage());
         }
@@ -59,26 +67,34 @@ final class CertificateWatch {
     void look(final Instant now) {
         try {
             if (context.renew()) {
-                warned = Instant.MIN;
-                LOG.info("the certificates have changed: tls-cert is valid until {}", day(context.expiry()));
+                warned.clear();
+                LOG.info(
+                        "the certificates have changed: tls-cert is valid until {}",
+                        context.expiries().get(0).notAfter());
+                context.warnings().forEach(LOG::warn);
             }
         } catch (final IOException e) {
             LOG.warn("{}; new connections go on with the old certificates", e.getMessage());
         }
-        if (context.expiry().isAfter(now.plus(GOOD_TIME)) || warned.isAfter(now.minus(PAUSE_OF_WARNINGS))) {
-            return;
-        }
-        warned = now;
-        if (context.expiry().isAfter(now)) {
-            LOG.warn("tls-cert expires on {}: put a new one in its place, no restart is needed", day(context.expiry()));
-        } else {
-            LOG.error(
-                    "tls-cert has expired on {}: nobody can connect by TLS until there is a new one in its place",
-                    day(context.expiry()));
-        }
+        context.expiries().forEach(expiry -> warnIfDue(expiry, now));
     }
 
-    private static String day(final Instant instant) {
-        return instant.atOffset(ZoneOffset.UTC).toLocalDate().toString();
+    /** Once per day, and at the moment of the expiry. */
+    private void warnIfDue(final CertificateExpiry expiry, final Instant now) {
+        final Instant last = warned.getOrDefault(expiry, Instant.MIN);
+        final boolean hasExpired = now.isAfter(expiry.notAfter());
+        final boolean isNews = hasExpired && !last.isAfter(expiry.notAfter());
+        if (now.isBefore(expiry.warnFrom()) || !isNews && last.isAfter(now.minus(PAUSE_OF_WARNINGS))) {
+            return;
+        }
+        warned.put(expiry, now);
+        if (hasExpired) {
+            LOG.error(
+                    "{} has expired on {}: new TLS connections fail until you replace it",
+                    expiry.name(),
+                    expiry.notAfter());
+        } else {
+            LOG.warn("{} expires on {}: replace it; no restart is needed", expiry.name(), expiry.notAfter());
+        }
     }
 }

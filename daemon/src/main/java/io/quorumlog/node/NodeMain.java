@@ -32,6 +32,8 @@ public final class NodeMain {
 
         // A client could have the loop shake hands again and again, in the middle of a connection.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        // A node has one certificate and no use for SNI. Java would fail the handshake for a name with an underscore.
+        System.setProperty("jdk.tls.server.disableExtensions", "server_name");
 
         final NodeConfig.Parsed parsed = orEnd(() -> NodeConfig.parse(arguments, System.getenv(), version()), end);
         if (parsed.text() != null) {
@@ -45,7 +47,7 @@ public final class NodeMain {
         UnreadVariables.in(System.getenv()).forEach(LoggerFactory.getLogger(NodeMain.class)::warn);
         final NodeConfig config = parsed.config();
         final UsersWatch users = orEnd(() -> UsersWatch.begin(config.clients()), end);
-        final TlsSettings tls = orEnd(() -> CertificateWatch.begin(config.tls()), end);
+        final TlsSettings tls = orEnd(() -> CertificateWatch.begin(config.tls(), config.self()), end);
         final Node node = new Node(config, users, tls, version(), end);
         stopSignal.stops(node);
         node.start();

@@ -7,8 +7,11 @@ import io.quorumlog.metrics.ProcessFigures;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.TlsSettings;
 import io.quorumlog.store.FlushThread;
+import io.quorumlog.tls.CertificateExpiry;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * Gathers all that the node tells of itself, from its start on. Any thread but the event loop's: it asks the loop and
@@ -84,9 +87,18 @@ final class NodeMetrics {
                 flushes == null ? null : flushes.figures(),
                 config.dataDir().toFile().getUsableSpace(),
                 damagedFiles.get(),
-                tls.context() == null
-                        ? ProcessFigures.UNKNOWN
-                        : tls.context().expiry().toEpochMilli(),
+                earliestMs(CertificateExpiry::notAfter),
+                earliestMs(CertificateExpiry::warnFrom),
                 ProcessProbe.look()));
+    }
+
+    private long earliestMs(final Function<CertificateExpiry, Instant> moment) {
+        return tls.context() == null
+                ? ProcessFigures.UNKNOWN
+                : tls.context().expiries().stream()
+                        .map(moment)
+                        .mapToLong(Instant::toEpochMilli)
+                        .min()
+                        .orElseThrow();
     }
 }

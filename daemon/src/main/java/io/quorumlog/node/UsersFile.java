@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -37,6 +38,9 @@ final class UsersFile {
             "; put there what this prints: printf %s \"$password\" | sha256sum; or the word " + CERTIFICATE;
     private static final String MARK = "\uFEFF";
     private static final Pattern BLANKS = Pattern.compile("[\\p{Zs}\t]+");
+    /** A name with a space, as in a certificate for a person. Quotes around other names are part of them. */
+    private static final Pattern QUOTED_NAME = Pattern.compile("[ \\t]*\"([^\" ]+ [^\"]*)\"(?=[ \\t])");
+
     private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
     private static final Map<String, Rank> RANKS =
             Map.of("read", Rank.READ, "append", Rank.APPEND, "admin", Rank.ADMIN);
@@ -97,7 +101,12 @@ final class UsersFile {
 
     private void parseLine(final String text) {
         final List<String> words = new ArrayList<>();
-        for (final String word : BLANKS.split(text)) {
+        final Matcher quoted = QUOTED_NAME.matcher(text);
+        final boolean isQuoted = quoted.lookingAt();
+        if (isQuoted) {
+            words.add(quoted.group(1));
+        }
+        for (final String word : BLANKS.split(isQuoted ? text.substring(quoted.end()) : text)) {
             if (word.startsWith("#")) {
                 break;
             }

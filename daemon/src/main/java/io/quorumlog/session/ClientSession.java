@@ -323,14 +323,14 @@ public final class ClientSession {
     }
 
     /**
-     * To be called when it has changed who may do what. A client that may not read any more gets nothing more of what it
-     * has asked for before: a TAIL, a READ or EVENTS that blocks, or a subscription ends, and the connection with it.
+     * To be called when it has changed who may do what. The connection of a removed user is closed, as in Redis, once the
+     * requests that have arrived are answered: libraries log in only when they connect. A TAIL, a subscription, and a READ or
+     * EVENTS that blocks end at once.
      */
     void onGuard(final Guard guard) {
         login.guard(guard);
         onRank();
-        final boolean isServedUnasked = mode == Mode.READING || mode == Mode.EVENTS || isSubscriber;
-        if (!isServedUnasked || login.rank().covers(Rank.READ)) {
+        if (!login.isRemoved()) {
             return;
         }
         leaving = true;
@@ -345,6 +345,16 @@ public final class ClientSession {
     /** Whether the client may do nothing but log in. */
     public boolean isStranger() {
         return login.rank() == Rank.NONE;
+    }
+
+    /** Whether the client was admitted as anonymous, or was refused a command because it never logged in. */
+    public boolean isUnidentified() {
+        return login.isUnidentified();
+    }
+
+    /** Whether it was a TLS handshake that finished the session. */
+    public boolean isTlsHello() {
+        return parser.isTlsHello();
     }
 
     /** Whether it was a line of HTTP that finished the session. */

@@ -13,7 +13,7 @@ final class Hello {
      * The version of Redis that libraries are told; they decide by it what they may use. This version has everything
      * that they need here. It does not have the invalidation on which their caches rely from 7.4 on.
      */
-    private static final String REDIS_VERSION = "7.0.0";
+    static final String REDIS_VERSION = "7.0.0";
 
     private static final String WHO_ARE_YOU =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass>"
@@ -29,13 +29,15 @@ final class Hello {
      *
      * @param connectionId of the client's connection
      * @param login what AUTH among the words changes
+     * @param mode {@code standalone} or {@code sentinel}
      */
     static void run(
             final Request request,
             final long connectionId,
             final ReplicatedLog log,
             final Replies replies,
-            final Login login) {
+            final Login login,
+            final String mode) {
         final boolean namesVersion = request.argumentCount() > 1;
         final long version = namesVersion ? request.argumentAsLong(1) : replies.isResp3() ? 3 : 2;
         if (version != 2 && version != 3) {
@@ -58,7 +60,7 @@ final class Hello {
         replies.bulk("id");
         replies.integer(connectionId);
         replies.bulk("mode");
-        replies.bulk("standalone");
+        replies.bulk(mode);
         replies.bulk("role");
         replies.bulk(log.isLeader() ? "master" : "replica");
         replies.bulk("modules");
@@ -82,7 +84,11 @@ final class Hello {
             }
         }
         final String refusal = auth == 0 ? null : login.logIn(request, auth + 1);
-        return refusal == null && login.rank() == Rank.NONE ? WHO_ARE_YOU : refusal;
+        if (refusal == null && login.rank() == Rank.NONE) {
+            login.onRefused();
+            return WHO_ARE_YOU;
+        }
+        return refusal;
     }
 
     private static byte[] ascii(final String text) {

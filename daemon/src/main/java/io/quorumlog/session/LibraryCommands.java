@@ -16,6 +16,7 @@ final class LibraryCommands {
     private boolean isRestricted;
     private boolean isLibrary;
     private boolean isSentinels;
+    private boolean hasSentClient;
 
     LibraryCommands(final long connectionId, final ReplicatedLog log, final Replies replies, final Login login) {
         this.connectionId = connectionId;
@@ -40,10 +41,15 @@ final class LibraryCommands {
 
     /** @param lastLeaderId who led last, as far as this node knows */
     void run(final Command command, final Request request, final int lastLeaderId) {
-        isLibrary |= command == Command.HELLO || command == Command.CLIENT || command == Command.INFO;
+        isLibrary |= command == Command.HELLO
+                || command == Command.CLIENT
+                || command == Command.INFO
+                || command == Command.ROLE;
+        hasSentClient |= command == Command.CLIENT;
         isSentinels |= command == Command.SENTINEL;
         switch (command) {
-            case HELLO -> Hello.run(request, connectionId, log, replies, login);
+            case HELLO -> Hello.run(request, connectionId, log, replies, login, redisMode());
+            case INFO -> replies.bulk(StatusReport.info(log, request, redisMode()));
             case AUTH -> login.auth(request, replies);
             case MULTI, EXEC, DISCARD, WATCH, UNWATCH -> transaction.run(command, replies);
             case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->
@@ -64,6 +70,14 @@ final class LibraryCommands {
     }
 
     /**
+     * Which of its two parts the node plays for this connection. StackExchange.Redis sends SENTINEL on every connection and
+     * then believes INFO; it sends CLIENT only on those for data.
+     */
+    private String redisMode() {
+        return isSentinels && !hasSentClient ? "sentinel" : "standalone";
+    }
+
+    /**
      * Begins the answer to a PING. In RESP2 a subscriber gets an array, like each of its messages, because only the
      * first word of it tells the answer from a message.
      */
@@ -79,8 +93,7 @@ final class LibraryCommands {
     }
 
     /**
-     * Whether this is a library's connection. All libraries begin with commands that people and our own clients don't
-     * send.
+     * Whether this is a library's connection. Most libraries begin with a command that our own clients don't send.
      */
     boolean isLibrary() {
         return isLibrary;

@@ -22,8 +22,10 @@ final class Login {
     /** Null: anonymous. */
     private String user;
 
-    /** Whether the client was a user, and that user is gone. */
+    /** Whether the client's user was removed. Its connection is then closed. */
     private boolean isRemoved;
+
+    private boolean isUnidentified;
 
     private Rank rank;
 
@@ -31,6 +33,7 @@ final class Login {
         this.visitor = visitor;
         this.log = log;
         guard(guard);
+        isUnidentified = user == null && rank != Rank.NONE;
     }
 
     /** What the client may do. */
@@ -39,8 +42,8 @@ final class Login {
     }
 
     /**
-     * Goes by another guard. Whoever is no user any more is refused until he logs in again. As an anonymous client he might do
-     * more than before.
+     * Applies changed users. A client whose user was removed loses all permissions: as an anonymous client, or by its
+     * certificate, it might be allowed more than before.
      */
     void guard(final Guard current) {
         guard = current;
@@ -50,13 +53,28 @@ final class Login {
             passwordUser = null;
             known = byCertificate(visitor.certificateName());
         }
-        isRemoved = known == null && (isRemoved || user != null);
-        user = known == null ? null : known.name();
-        if (known != null) {
-            rank = known.rank();
+        final String name = known == null ? null : known.name();
+        isRemoved |= user != null && !user.equals(name);
+        user = isRemoved ? null : name;
+        if (isRemoved) {
+            rank = Rank.NONE;
         } else {
-            rank = isRemoved ? Rank.NONE : current.rankOfAnonymous(visitor);
+            rank = known != null ? known.rank() : current.rankOfAnonymous(visitor);
         }
+    }
+
+    boolean isRemoved() {
+        return isRemoved;
+    }
+
+    /** Whether the client was admitted as anonymous, or was refused a command because it never logged in. */
+    boolean isUnidentified() {
+        return isUnidentified;
+    }
+
+    /** To be called when the client is told to log in. */
+    void onRefused() {
+        isUnidentified |= !isRemoved;
     }
 
     private Users.User byCertificate(final String name) {
@@ -73,9 +91,11 @@ final class Login {
         if (rank.covers(command.rank(argumentCount))) {
             return null;
         }
-        return rank == Rank.NONE
-                ? "NOAUTH Authentication required."
-                : "NOPERM this user has no permissions to run the '" + command.lowerCaseName() + "' command";
+        if (rank == Rank.NONE) {
+            onRefused();
+            return "NOAUTH Authentication required.";
+        }
+        return "NOPERM this user has no permissions to run the '" + command.lowerCaseName() + "' command";
     }
 
     /** Answers AUTH, with or without a name before the password. */

@@ -25,7 +25,7 @@ final class PlainCommands {
             final Replies replies) {
         switch (command) {
             case ECHO -> replies.bulk(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
-            case STATUS, INFO -> replies.bulk(StatusReport.of(log, request, command == Command.INFO));
+            case STATUS -> replies.bulk(StatusReport.status(log, request));
             case LEADER -> leader(log, replies);
             case MEMBERS -> members(log, replies);
             case HELP -> replies.bulk(Command.helpText());

@@ -11,6 +11,7 @@ final class StatusReport {
     private static final byte[] LOG = ascii("LOG");
     private static final byte[] TRAFFIC = ascii("TRAFFIC");
     private static final byte[] MEMBERS = ascii("MEMBERS");
+    private static final byte[] SERVER = ascii("SERVER");
     private static final byte[] REPLICATION = ascii("REPLICATION");
 
     private final ReplicatedLog node;
@@ -25,12 +26,31 @@ final class StatusReport {
     /**
      * The sections that the request names, all if it names none. An unknown section is left out, as Redis does, because
      * client libraries ask for sections that only Redis has.
-     *
-     * @param isInfo whether to add a section in Redis' words, with the {@code role} for which libraries look. The text
-     *     then has two keys of that name. Some libraries take the last one and some the first. People take the first,
-     *     which STATUS has, too.
      */
-    static String of(final ReplicatedLog node, final Request request, final boolean isInfo) {
+    static String status(final ReplicatedLog node, final Request request) {
+        return ownSections(node, request).text.toString();
+    }
+
+    /**
+     * The same, and the sections of Redis that libraries read. The text has two keys {@code role}. Some libraries take the
+     * last one and some the first. People take the first, which STATUS has, too.
+     *
+     * @param redisMode as HELLO reports it
+     */
+    static String info(final ReplicatedLog node, final Request request, final String redisMode) {
+        final StatusReport report = ownSections(node, request);
+        if (isWanted(request, SERVER)) {
+            report.line().append("# Server");
+            report.key("redis_version").append(Hello.REDIS_VERSION);
+            report.key("redis_mode").append(redisMode);
+        }
+        if (isWanted(request, REPLICATION)) {
+            report.replication();
+        }
+        return report.text.toString();
+    }
+
+    private static StatusReport ownSections(final ReplicatedLog node, final Request request) {
         final StatusReport report = new StatusReport(node);
         if (isWanted(request, NODE)) {
             report.node();
@@ -44,10 +64,7 @@ final class StatusReport {
         if (isWanted(request, MEMBERS)) {
             report.members();
         }
-        if (isInfo && isWanted(request, REPLICATION)) {
-            report.replication();
-        }
-        return report.text.toString();
+        return report;
     }
 
     private static boolean isWanted(final Request request, final byte[] section) {

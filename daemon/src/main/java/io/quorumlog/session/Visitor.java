@@ -5,6 +5,6 @@ package io.quorumlog.session;
  *
  * @param address {@code host:port}, for the node's log
  * @param isLocal whether it is on this machine, by a loopback address
- * @param certificateName common name of its certificate; null if it has shown none
+ * @param certificateName the user name in its certificate; null if it has shown none
  */
 public record Visitor(String address, boolean isLocal, String certificateName) {}

@@ -71,6 +71,7 @@ class MetricsTextTest {
                         ProcessFigures.UNKNOWN,
                         0,
                         ProcessFigures.UNKNOWN,
+                        ProcessFigures.UNKNOWN,
                         PROCESS)),
                 StandardCharsets.UTF_8));
 
@@ -147,6 +148,7 @@ class MetricsTextTest {
                         1,
                         0,
                         1_800_000_000_000L,
+                        1_799_000_000_000L,
                         PROCESS)),
                 StandardCharsets.UTF_8);
     }

@@ -16,20 +16,50 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CertificateWatchTest {
+    @TempDir
+    Path directory;
+
     @Test
-    void endOfACertificateIsAnnouncedOnceADayFromTwoWeeksBefore(@TempDir final Path directory) throws IOException {
-        final TestCertificates.Pair node =
-                TestCertificates.in(directory).make("node", "node", 20, TestCertificates.LOCAL);
+    void expiryIsAnnouncedOncePerDayFromTwoWeeksBeforeAndWhenItHappens() throws IOException {
         final CertificateWatch watch =
-                new CertificateWatch(TlsContext.open(new TlsFiles(node.cert(), node.key(), null)));
+                watch(TestCertificates.in(directory).make("node", "node", 90, TestCertificates.LOCAL));
         final Instant now = Instant.now();
 
-        assertEquals(List.of(), linesOf(watch, now.plus(Duration.ofDays(5))));
-        final Instant late = now.plus(Duration.ofDays(7));
+        assertEquals(List.of(), linesOf(watch, now.plus(Duration.ofDays(75))));
+
+        final Instant late = now.plus(Duration.ofDays(77));
         assertTrue(linesOf(watch, late).get(0).startsWith("tls-cert expires on "));
         assertEquals(List.of(), linesOf(watch, late.plus(Duration.ofHours(23))));
         assertEquals(1, linesOf(watch, late.plus(Duration.ofHours(25))).size());
-        assertTrue(linesOf(watch, now.plus(Duration.ofDays(21))).get(0).startsWith("tls-cert has expired on "));
+
+        final Instant end = now.plus(Duration.ofDays(90));
+        assertEquals(1, linesOf(watch, end.minusSeconds(600)).size());
+        assertTrue(linesOf(watch, end.plusSeconds(600)).get(0).startsWith("tls-cert has expired on "));
+    }
+
+    @Test
+    void sixDayCertificateIsAnnouncedOnlyInItsLastQuarter() throws IOException {
+        final CertificateWatch watch =
+                watch(TestCertificates.in(directory).make("node", "node", 6, TestCertificates.LOCAL));
+
+        assertEquals(List.of(), linesOf(watch, Instant.now().plus(Duration.ofDays(4))));
+        assertEquals(1, linesOf(watch, Instant.now().plus(Duration.ofDays(5))).size());
+    }
+
+    @Test
+    void intermediateThatExpiresFirstIsNamed() throws IOException {
+        final TestCertificates sub = TestCertificates.in(directory).intermediate("sub", 8);
+        final TestCertificates.Pair node = sub.make("node", "node", 90, TestCertificates.LOCAL);
+        sub.shell("cat ca.crt >>node.crt");
+
+        final List<String> lines = linesOf(watch(node), Instant.now().plus(Duration.ofDays(7)));
+
+        assertEquals(1, lines.size());
+        assertTrue(lines.get(0).startsWith("the CA 'sub' in tls-cert expires on "), lines.get(0));
+    }
+
+    private static CertificateWatch watch(final TestCertificates.Pair node) throws IOException {
+        return new CertificateWatch(TlsContext.open(new TlsFiles(node.cert(), node.key(), null)));
     }
 
     private static List<String> linesOf(final CertificateWatch watch, final Instant at) {

@@ -145,4 +145,13 @@ final class UsersFileTest {
                 assertThrows(ConfigException.class, () -> UsersFile.read(directory))
                         .getMessage());
     }
+
+    @Test
+    void nameWithASpaceIsWrittenInQuotes() throws IOException {
+        assertEquals(
+                users(
+                        new Users.User("Doe, Jane", Rank.READ, List.of(), true),
+                        new Users.User("\"app\"", Rank.READ, List.of(), true)),
+                read("\"Doe, Jane\" read certificate\n\"app\" read certificate\n"));
+    }
 }

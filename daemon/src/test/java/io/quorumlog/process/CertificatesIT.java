@@ -71,6 +71,14 @@ final class CertificatesIT {
         environment.put("CDPATH", "/:/tmp");
     }
 
+    @Test
+    void hostWithAnUnderscoreIsIssuedWithAWarning() throws Exception {
+        final Outcome made = runBy(List.of("sh"), "shop_log_1");
+
+        assertEquals(0, made.status, made.said);
+        assertTrue(made.said.contains("warning: 'shop_log_1' has an underscore"), made.said);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"dash", "busybox sh", "bash --posix"})
     void oneCommandMakesWhatAClusterHereAndItsClientNeed(final String shell) throws Exception {

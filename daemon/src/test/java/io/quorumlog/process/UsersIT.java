@@ -118,7 +118,7 @@ final class UsersIT {
     }
 
     @Test
-    void removedUserIsRefusedAndHearsNothingMoreOnConnectionsThatAreOpen() throws Exception {
+    void connectionsOfARemovedUserAreClosed() throws Exception {
         write(user("test", "admin", password), user("guest", "append", "guest-password"));
         final int leader = cluster.startAll();
         try (RespClient idle = stranger(leader);
@@ -132,7 +132,7 @@ final class UsersIT {
             write(user("test", "admin", password));
             untilAllAnswer(new RespClient.Failure(WRONGPASS), "guest", "guest-password");
 
-            assertEquals(NOAUTH, idle.call("APPEND", "refused"));
+            assertTrue(idle.isClosedByPeer());
             assertTrue(tail.isClosedByPeer());
             try (RespClient reader = cluster.client(leader)) {
                 assertEquals(index, reader.call("LAST"));

@@ -173,14 +173,15 @@ class ClientSessionAuthTest {
     @EnumSource(Command.class)
     void commandIsRefusedToWhomItWasForBefore(final Command command) {
         for (final String line : requests(command)) {
-            final FakeClient client = client("admin");
+            final FakeClient client = client("admin").line("APPEND in flight"); // keeps the connection open
+            final String index = ":" + log.lastIndex() + "\r\n";
             final Users.User gone = users.remove("admin");
             guard(Guard.Anonymous.NONE);
 
-            final String reply = client.line(line).turn().replies();
+            final String reply = FakeLogs.commitAll(log, client.line(line));
 
             if (needed(command, 0) != Rank.NONE) {
-                assertEquals(NOAUTH, reply, line);
+                assertEquals(index + NOAUTH, reply, line);
             }
             users.put("admin", gone);
             guard(Guard.Anonymous.NONE);
@@ -415,17 +416,48 @@ class ClientSessionAuthTest {
     /** Those who don't say who they are may do all. */
     @Test
     void removedUserDoesNotBecomeAnonymous() {
-        final FakeClient client = client("reader");
+        final FakeClient client = client("appender").line("APPEND in flight");
+        users.remove("appender");
+
+        guard(Guard.Anonymous.ANY);
+        guard(Guard.Anonymous.ANY);
+
+        assertEquals(":2\r\n" + NOAUTH, FakeLogs.commitAll(log, client.line("TRIM 1")));
+    }
+
+    /** Libraries log in only when they connect, so an open connection would get NOAUTH forever. */
+    @Test
+    void connectionsOfARemovedUserAreClosedOnceTheirAppendsAreAnswered() {
+        final FakeClient idle = client("appender");
+        final FakeClient busy = client("appender").line("APPEND x");
+        final FakeClient other = client("reader");
+        final FakeClient stranger = client();
+        final List<String> woken = new ArrayList<>();
+        idle.output.whenReady = () -> woken.add("idle");
+
+        users.remove("appender");
+        guard(Guard.Anonymous.NONE);
+
+        assertEquals(List.of("idle"), woken);
+        assertTrue(idle.session.isFinished());
+        assertFalse(busy.session.isFinished());
+        assertEquals(":2\r\n", FakeLogs.commitAll(log, busy));
+        assertTrue(busy.session.isFinished());
+        assertFalse(other.session.isFinished() || stranger.session.isFinished());
+    }
+
+    @Test
+    void removedUserDoesNotBecomeTheUserOfItsCertificate() {
+        users.put("ops", new Users.User("ops", Rank.ADMIN, List.of(), true));
+        guard(Guard.Anonymous.NONE);
+        final FakeClient client = certified("ops").line("AUTH reader redaer");
+        client.replies();
+
         users.remove("reader");
+        guard(Guard.Anonymous.NONE);
 
-        guard(Guard.Anonymous.ANY);
-        assertEquals(NOAUTH, client.line("TRIM 1").replies());
-        guard(Guard.Anonymous.ANY);
-        assertEquals(NOAUTH, client.line("PING").replies());
-
-        assertEquals(
-                "+OK\r\n+PONG\r\n",
-                client.line("AUTH admin " + password("admin"), "PING").replies());
+        assertTrue(client.session.isFinished());
+        assertTrue(client.session.isStranger());
     }
 
     /** Else a removed user would read all that is ever appended. */
@@ -475,5 +507,16 @@ class ClientSessionAuthTest {
         for (final String code : Arrays.asList("NOAUTH", "WRONGPASS", "NOPERM")) {
             assertEquals(1, sessions.errorsTotal()[ErrorCounts.CODES.indexOf(code)], code);
         }
+    }
+
+    @Test
+    void certificateOfNoUserIsReportedUnlessAPasswordFollows() {
+        assertFalse(
+                certified("nobody").line("AUTH reader redaer", "PING").session.isUnidentified());
+        assertTrue(certified("nobody").line("HELLO 3").session.isUnidentified());
+
+        guard(Guard.Anonymous.ANY);
+
+        assertTrue(certified("nobody").session.isUnidentified());
     }
 }

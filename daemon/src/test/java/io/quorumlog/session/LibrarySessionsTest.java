@@ -30,7 +30,7 @@ class LibrarySessionsTest {
 
     /** The mistake: the library goes on using the connection, and is refused for ever. */
     @ParameterizedTest
-    @ValueSource(strings = {"HELLO 3", "HELLO", "CLIENT SETINFO LIB-NAME x", "CLIENT TRACKING ON", "INFO"})
+    @ValueSource(strings = {"HELLO 3", "HELLO", "CLIENT SETINFO LIB-NAME x", "CLIENT TRACKING ON", "INFO", "ROLE"})
     void libraryIsClosedOnceThereIsANewLeader(final String line) {
         final FakeClient client = library(line);
         final List<String> ready = new ArrayList<>();
@@ -48,7 +48,7 @@ class LibrarySessionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"APPEND a", "STATUS", "PING", "COMMAND DOCS", "SELECT 0", "ROLE", "MULTI"})
+    @ValueSource(strings = {"APPEND a", "STATUS", "PING", "COMMAND DOCS", "SELECT 0", "MULTI"})
     void peopleAndOurOwnClientsStay(final String line) {
         final FakeClient client = library(line);
         log.commit(log.lastIndex());

@@ -56,6 +56,7 @@ class StatusReportTest {
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;
 
+    private static final String SERVER = "# Server\nredis_version:7.0.0\nredis_mode:standalone\n";
     private static final String REPLICATION = """
             # Replication
             loading:0
@@ -74,11 +75,12 @@ class StatusReportTest {
     }
 
     @Test
-    void statusShowsAllSectionsAndInfoOneMoreAtItsEnd() {
+    void statusShowsAllSectionsAndInfoTwoMoreAtItsEnd() {
         client.line("STATUS", "STATUS all", "info", "INFO everything");
 
         final String status = NODE + LOG + TRAFFIC + MEMBERS;
-        assertEquals(bulk(status).repeat(2) + bulk(status + REPLICATION).repeat(2), client.replies());
+        assertEquals(
+                bulk(status).repeat(2) + bulk(status + SERVER + REPLICATION).repeat(2), client.replies());
     }
 
     @Test
@@ -108,9 +110,9 @@ class StatusReportTest {
 
     @Test
     void sectionsAreChosenByNameAndUnknownOnesLeftOut() {
-        client.line("STATUS log", "STATUS members Traffic", "INFO server");
+        client.line("STATUS log", "STATUS members Traffic", "INFO server", "INFO keyspace", "STATUS server");
 
-        assertEquals(bulk(LOG) + bulk(TRAFFIC + MEMBERS) + "$0\r\n\r\n", client.replies());
+        assertEquals(bulk(LOG) + bulk(TRAFFIC + MEMBERS) + bulk(SERVER) + "$0\r\n\r\n".repeat(2), client.replies());
     }
 
     @Test

@@ -5,6 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,6 +103,32 @@ public final class TestCertificates {
                 "-out",
                 file + ".crt"));
         return new Pair(directory.resolve(file + ".crt"), directory.resolve(file + ".key"));
+    }
+
+    /** Makes an intermediate CA in a subdirectory, which this one signs. Its certificate is its {@link #ca}. */
+    public TestCertificates intermediate(final String name, final int days) {
+        make(name, name, days, "basicConstraints=critical,CA:TRUE", CA_USAGE);
+        shell("mkdir -p %1$s && cp %1$s.crt %1$s/ca.crt && cp %1$s.key %1$s/ca.key".formatted(name));
+        return new TestCertificates(directory.resolve(name));
+    }
+
+    /** Signs a certificate of {@link #make} again, so that it is valid between two moments. */
+    public Pair validBetween(final String file, final Instant from, final Instant to) {
+        final DateTimeFormatter format =
+                DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
+        // Before version 3.4, only "openssl ca" takes a time of day.
+        shell("""
+                : >index
+                printf '[ca]\\ndefault_ca=own\\n[own]\\ndatabase=index\\npolicy=any\\nserial=serial\\n[any]\\nCN=optional\\n' >ca.cnf
+                openssl ca -batch -notext -config ca.cnf -cert ca.crt -keyfile ca.key -md sha256 -outdir . -create_serial \\
+                    -startdate %2$s -enddate %3$s -extfile %1$s.ext -in %1$s.csr -out %1$s.crt
+                """.formatted(file, format.format(from), format.format(to)));
+        return new Pair(directory.resolve(file + ".crt"), directory.resolve(file + ".key"));
+    }
+
+    /** Runs shell commands in the directory. Each must succeed. */
+    public void shell(final String commands) {
+        run(List.of("sh", "-ec", commands));
     }
 
     private void openssl(final String task, final String... options) {

@@ -2,36 +2,75 @@ package io.quorumlog.tls;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 
 /** For whom a certificate is. No name is ever looked up. */
 public final class CertificateNames {
+    private static final int EMAIL = 1;
     private static final int DNS_NAME = 2;
+    private static final int URI = 6;
     private static final int IP_ADDRESS = 7;
+
+    private static final byte[] COMMON_NAME_OID = {0x55, 4, 3};
+    private static final int TELETEX_STRING = 0x14;
+    private static final int UNIVERSAL_STRING = 0x1C;
+    private static final int BMP_STRING = 0x1E;
 
     private CertificateNames() {}
 
-    /** The subject's common name; null if it has none. */
-    public static String commonName(final X509Certificate certificate) {
-        try {
-            for (final Rdn part :
-                    new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")) {
-                    return part.getValue().toString();
+    /**
+     * The name by which a certificate identifies a user: its common name, else its first URI, DNS or email alternative name,
+     * else its whole subject.
+     */
+    public static String identity(final X509Certificate certificate) {
+        final String commonName = commonName(certificate);
+        if (commonName != null) {
+            return commonName;
+        }
+        for (final int kind : List.of(URI, DNS_NAME, EMAIL)) {
+            for (final List<?> name : alternativeNames(certificate)) {
+                if ((Integer) name.get(0) == kind) {
+                    return (String) name.get(1);
                 }
             }
-            return null;
-        } catch (final InvalidNameException e) {
-            return null;
         }
+        return certificate.getSubjectX500Principal().getName();
+    }
+
+    /**
+     * The subject's most specific common name, as in etcd and NATS: Active Directory writes {@code CN=app,CN=Users,DC=corp}.
+     * Null if there is none. It is read from DER, because Java garbles some string types when it prints a subject.
+     */
+    private static String commonName(final X509Certificate certificate) {
+        String last = null;
+        for (final Der part : Der.sequence(certificate.getSubjectX500Principal().getEncoded())) {
+            for (final Der attribute : part.elements()) {
+                final List<Der> typeAndValue = attribute.elements();
+                if (typeAndValue.size() == 2
+                        && Arrays.equals(typeAndValue.get(0).content(), COMMON_NAME_OID)) {
+                    last = text(typeAndValue.get(1));
+                }
+            }
+        }
+        return last;
+    }
+
+    private static String text(final Der value) {
+        final Charset charset = switch (value.tag()) {
+            case TELETEX_STRING -> StandardCharsets.ISO_8859_1;
+            case BMP_STRING -> StandardCharsets.UTF_16BE;
+            case UNIVERSAL_STRING -> Charset.forName("UTF-32BE");
+            default -> StandardCharsets.UTF_8;
+        };
+        return new String(value.content(), charset);
     }
 
     /**
@@ -63,7 +102,7 @@ public final class CertificateNames {
                 names.add((String) name.get(1));
             }
         }
-        return names.isEmpty() ? String.valueOf(commonName(certificate)) : String.join(", ", names);
+        return names.isEmpty() ? identity(certificate) : String.join(", ", names);
     }
 
     private static Collection<List<?>> alternativeNames(final X509Certificate certificate) {

@@ -8,14 +8,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -24,17 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What one PEM file held when it was read. Text around the blocks is passed over, as openssl writes some.
+ * The content of one certificate or key file, in PEM or DER. Text around PEM blocks is ignored, as in OpenSSL.
  *
  * @param setting which setting names the file, for messages
  */
 record PemFile(String setting, Path path, byte[] content) {
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
-    /** Kinds of keys, the usual ones first. A key in PKCS#8 names its own, but Java has to be told. */
-    private static final List<String> KEY_KINDS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
-
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
     private static final int MOST_BYTES = 1 << 20;
-    private static final int DER_SEQUENCE = 0x30;
+    private static final byte[] PKCS12_VERSION = {3};
 
     static PemFile read(final String setting, final Path path) throws IOException {
         try {
@@ -67,13 +60,19 @@ record PemFile(String setting, Path path, byte[] content) {
                 certificates.add(certificate(decoded(blocks)));
             }
         }
-        if (certificates.isEmpty()) {
-            throw wrong(
-                    isDer()
-                            ? "is in DER; \"openssl x509 -inform der -in " + path + "\" makes PEM of it"
-                            : "holds no certificate (-----BEGIN CERTIFICATE-----)");
+        if (!certificates.isEmpty()) {
+            return certificates;
         }
-        return certificates;
+        refuseKeyStore(setting.equals("tls-ca") ? "-nokeys -cacerts" : "-nokeys");
+        final List<Der> fields = Der.sequence(content);
+        final boolean isPkcs7InPem = text().contains("-----BEGIN PKCS7-----");
+        if (isPkcs7InPem || !fields.isEmpty() && fields.get(0).tag() == Der.OBJECT_IDENTIFIER) {
+            throw needsConversion("is in PKCS#7", "pkcs7 -print_certs" + (isPkcs7InPem ? "" : " -inform der"));
+        }
+        if (!fields.isEmpty() && fields.get(0).tag() == Der.SEQUENCE) {
+            return List.of(certificate(content));
+        }
+        throw wrong("holds no certificate (-----BEGIN CERTIFICATE-----)");
     }
 
     private X509Certificate certificate(final byte[] der) throws IOException {
@@ -85,42 +84,60 @@ record PemFile(String setting, Path path, byte[] content) {
         }
     }
 
-    PrivateKey key() throws IOException {
+    /** The first private key in it. */
+    EncodedKey key() throws IOException {
         final Matcher blocks = BLOCK.matcher(text());
         while (blocks.find()) {
-            final String kind = blocks.group(1);
-            if (kind.equals("PRIVATE KEY")) {
-                return key(decoded(blocks));
+            final String label = blocks.group(1);
+            if (!label.endsWith("PRIVATE KEY")) {
+                continue;
             }
-            if (kind.equals("ENCRYPTED PRIVATE KEY") || blocks.group(2).contains("ENCRYPTED")) {
-                throw wrong("holds an encrypted key; " + conversion() + " writes it without a password");
+            if (label.startsWith("ENCRYPTED")) {
+                throw needsConversion("holds an encrypted key in PKCS#8", "pkey");
             }
-            if (kind.endsWith("PRIVATE KEY")) {
-                throw wrong("holds an " + kind.replace("PRIVATE KEY", "key") + " that is not in PKCS#8; " + conversion()
-                        + " makes PKCS#8 of it");
+            if (blocks.group(2).contains("Proc-Type:")) {
+                throw needsConversion("holds an encrypted key in OpenSSL's traditional format", "pkey");
             }
+            final EncodedKey key = EncodedKey.parse(decoded(blocks));
+            if (key == null) {
+                throw wrong("its " + label + " block is damaged or not supported; use an RSA, EC or Ed25519 key");
+            }
+            return key;
         }
-        throw wrong(
-                isDer()
-                        ? "is in DER; \"openssl pkcs8 -topk8 -nocrypt -inform der -in " + path + "\" makes PEM of it"
-                        : "holds no key (-----BEGIN PRIVATE KEY-----)");
+        refuseKeyStore("-nocerts -nodes");
+        final List<Der> fields = Der.sequence(content);
+        if (fields.size() == 2
+                && fields.get(0).tag() == Der.SEQUENCE
+                && fields.get(1).tag() == Der.OCTET_STRING) {
+            throw needsConversion("holds an encrypted key in PKCS#8", "pkcs8 -inform der");
+        }
+        final EncodedKey key = EncodedKey.parse(content);
+        if (key == null) {
+            throw wrong("holds no key (-----BEGIN PRIVATE KEY-----)");
+        }
+        return key;
     }
 
-    private String conversion() {
-        return "\"openssl pkcs8 -topk8 -nocrypt -in " + path + "\"";
+    /** @param selection the options of {@code openssl pkcs12} that extract what this setting needs */
+    private void refuseKeyStore(final String selection) throws IOException {
+        if (startsWith(0xFE, 0xED)) {
+            throw wrong("is a Java keystore (JKS); export it as PKCS#12 with keytool -importkeystore, and then as PEM");
+        }
+        final List<Der> fields = Der.sequence(content);
+        if (fields.size() > 1 && Arrays.equals(fields.get(0).content(), PKCS12_VERSION)) {
+            throw needsConversion("is in PKCS#12 (an old one needs the option -legacy below)", "pkcs12 " + selection);
+        }
     }
 
-    private PrivateKey key(final byte[] der) throws IOException {
-        for (final String kind : KEY_KINDS) {
-            try {
-                return KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(der));
-            } catch (final InvalidKeySpecException e) {
-                continue; // another kind
-            } catch (final GeneralSecurityException e) {
-                throw wrong("can't be taken: " + e.getMessage());
-            }
-        }
-        throw wrong("holds a key of a kind that is not known here; EC, RSA and Ed25519 are");
+    private IOException needsConversion(final String format, final String command) {
+        final String converted = path + "." + setting + ".pem";
+        return wrong(format + "; run \"openssl " + command + " -in " + quoted(path.toString()) + " -out "
+                + quoted(converted) + "\" and set " + setting + " to the new file");
+    }
+
+    /** As one word for a shell. */
+    private static String quoted(final String word) {
+        return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 
     private byte[] decoded(final Matcher block) throws IOException {
@@ -136,10 +153,6 @@ record PemFile(String setting, Path path, byte[] content) {
         final Charset charset =
                 isLittleEndian || startsWith(0xFE, 0xFF) ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
         return new String(content, charset);
-    }
-
-    private boolean isDer() {
-        return content.length > 0 && content[0] == DER_SEQUENCE;
     }
 
     private boolean startsWith(final int first, final int second) {

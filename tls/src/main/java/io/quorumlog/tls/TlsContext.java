@@ -1,28 +1,21 @@
 package io.quorumlog.tls;
 
 import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The context that {@link TlsFiles} give, made anew when the files change: a certificate is renewed without a restart.
- * Connections keep the context with which they began. Thread-safe.
+ * The context that {@link TlsFiles} give. It is reloaded when the files change, so a certificate is renewed without a
+ * restart. Connections keep the context with which they began. Thread-safe.
  */
 public final class TlsContext {
-    private static final char[] NO_PASSWORD = {};
+    /** What JSSE passes to a trust manager in TLS 1.3. */
+    static final String TLS_13_AUTH_TYPE = "UNKNOWN";
 
-    /** What was read last. */
     private record Contents(PemFile cert, PemFile key, PemFile ca) {
         static Contents read(final TlsFiles files) throws IOException {
             return new Contents(
@@ -41,48 +34,88 @@ public final class TlsContext {
     }
 
     private final TlsFiles files;
+    private final CertificateUse use;
     private Contents contents;
     private Contents seen;
-    /** What was wrong at the last look; null if nothing was. */
+
+    /** What was wrong at the last check; null if nothing was. */
     private String trouble;
 
-    private volatile SSLContext current;
-    private volatile Instant expiry;
+    private volatile Credentials current;
 
-    private TlsContext(final TlsFiles files, final Contents contents) throws IOException {
+    private TlsContext(final TlsFiles files, final CertificateUse use, final Contents contents) throws IOException {
         this.files = files;
+        this.use = use;
         this.contents = contents;
         this.seen = contents;
-        take(contents);
+        current = load(contents);
     }
 
     /** @throws IOException in one line, which names the file and what is wrong with it */
     public static TlsContext open(final TlsFiles files) throws IOException {
-        return new TlsContext(files, Contents.read(files));
+        return open(files, CertificateUse.UNCHECKED);
+    }
+
+    /**
+     * For a node. Files that a peer would refuse are loaded all the same: see {@link #warnings}.
+     *
+     * @throws IOException in one line, which names the file and what is wrong with it
+     */
+    public static TlsContext open(final TlsFiles files, final CertificateUse use) throws IOException {
+        return new TlsContext(files, use, Contents.read(files));
     }
 
     /** What new connections are to use. */
     public SSLContext current() {
-        return current;
+        return current.context();
     }
 
-    /** Whether a CA was given. Without one, certificates of other ends prove nothing: Java's own signers sign for anybody. */
+    /** Whether a CA was given. Without one, a client's certificate proves nothing: public CAs sign for anybody. */
     boolean hasSigners() {
         return files.ca() != null;
     }
 
-    /** Until when this end's certificate is valid; null without one. */
-    public Instant expiry() {
-        return expiry;
+    /** Verifies a client's chain against today's CAs. JSSE verifies nothing when a session is resumed. */
+    void verifyClient(final X509Certificate[] chain) throws CertificateException {
+        verifyDates(chain);
+        current.trust().checkClientTrusted(chain, TLS_13_AUTH_TYPE);
+    }
+
+    /** JSSE ignores the dates of every certificate that is in {@code tls-ca}. OpenSSL does not. */
+    void verifyDates(final X509Certificate[] chain) throws CertificateException {
+        for (final X509Certificate certificate :
+                new CertificatePaths(chain[0], List.of(chain), current.trusted()).verified()) {
+            if (!CertificatePaths.isValid(certificate, Instant.now())) {
+                throw new CertificateException(
+                        "'" + CertificateNames.identity(certificate) + "' " + CertificatePaths.validity(certificate));
+            }
+        }
+    }
+
+    /** The certificates that handshakes depend on, this end's own first. */
+    public List<CertificateExpiry> expiries() {
+        return current.expiries();
+    }
+
+    /** Which connections fail with the files in use, and why; one line per reason. */
+    public List<String> warnings() {
+        final Credentials used = current;
+        return Stream.concat(
+                        used.defects().values().stream().map(defect -> "tls-cert=" + files.cert() + ": " + defect),
+                        used.invalidCas().stream()
+                                .map(ca -> CertificateExpiry.caName(ca, used.trusted()) + " "
+                                        + CertificatePaths.validity(ca)
+                                        + ", so certificates that it issued are refused"))
+                .toList();
     }
 
     /**
-     * Looks whether the files have changed, and takes what they hold. They are taken at the second look that finds the same,
-     * because certificate and key can't be replaced at once.
+     * Loads the files if they have changed. They are loaded by the second call that finds the same content, because
+     * certificate and key can't be replaced at once.
      *
      * @return whether there is a new context
-     * @throws IOException in one line, if there is something wrong with the new files: the old context stays. Thrown once
-     *     for the same fault. The files are tried again at each look, because a certificate may become valid.
+     * @throws IOException in one line, if the new files are invalid or a peer would refuse them: the old context stays.
+     *     Thrown once for the same fault. Each call tries the files again, because a certificate may become valid.
      */
     public synchronized boolean renew() throws IOException {
         final String told = trouble;
@@ -105,102 +138,17 @@ public final class TlsContext {
         if (!isSteady || found.areSame(contents)) {
             return false;
         }
-        take(found);
+        final Credentials renewed = load(found);
+        final String regression = renewed.regressionFrom(current, Instant.now());
+        if (regression != null) {
+            throw found.cert.wrong(regression);
+        }
+        current = renewed;
         contents = found;
         return true;
     }
 
-    private void take(final Contents found) throws IOException {
-        final List<X509Certificate> chain = found.cert == null ? List.of() : found.cert.certificates();
-        final KeyManager[] keys = found.cert == null ? null : keyManagers(found, chain);
-        final TrustManager[] signers = found.ca == null ? null : trustManagers(found.ca);
-        try {
-            final SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, signers, null);
-            current = context;
-            expiry = chain.isEmpty() ? null : chain.get(0).getNotAfter().toInstant();
-        } catch (final GeneralSecurityException e) {
-            throw new IOException("TLS can't begin: " + e.getMessage(), e);
-        }
-    }
-
-    private static KeyManager[] keyManagers(final Contents found, final List<X509Certificate> chain)
-            throws IOException {
-        final X509Certificate own = chain.get(0);
-        final Instant now = Instant.now();
-        if (now.isAfter(own.getNotAfter().toInstant())) {
-            throw found.cert.wrong("has expired on " + day(own.getNotAfter().toInstant()));
-        }
-        if (now.isBefore(own.getNotBefore().toInstant())) {
-            throw found.cert.wrong("is valid only from "
-                    + day(own.getNotBefore().toInstant()) + " on; is this machine's clock right?");
-        }
-        final PrivateKey key = found.key.key();
-        try {
-            if (!isPair(key, own)) {
-                throw found.key.wrong("is not the key of " + found.cert.setting() + "=" + found.cert.path()
-                        + (chain.size() > 1 ? ", or that does not begin with this end's own certificate" : ""));
-            }
-            final KeyStore store = emptyStore();
-            store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(new X509Certificate[0]));
-            final KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, NO_PASSWORD);
-            return factory.getKeyManagers();
-        } catch (final GeneralSecurityException e) {
-            throw found.key.wrong("can't be taken: " + e.getMessage());
-        }
-    }
-
-    private static TrustManager[] trustManagers(final PemFile ca) throws IOException {
-        try {
-            final KeyStore store = emptyStore();
-            int count = 0;
-            for (final X509Certificate signer : ca.certificates()) {
-                store.setCertificateEntry("signer" + count, signer);
-                count++;
-            }
-            final TrustManagerFactory factory =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            return factory.getTrustManagers();
-        } catch (final GeneralSecurityException e) {
-            throw ca.wrong("can't be taken: " + e.getMessage());
-        }
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        final KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
-    }
-
-    /** Whether what this key signs is valid by that certificate. */
-    private static boolean isPair(final PrivateKey key, final X509Certificate certificate)
-            throws GeneralSecurityException {
-        final String kind = certificate.getPublicKey().getAlgorithm();
-        if (!kind.equals(key.getAlgorithm())) {
-            return false;
-        }
-        final String algorithm = switch (kind) {
-            case "EC" -> "SHA256withECDSA";
-            case "RSA" -> "SHA256withRSA";
-            case "EdDSA" -> "EdDSA";
-            default -> null;
-        };
-        if (algorithm == null) {
-            return true; // The first connection will tell.
-        }
-        final byte[] text = {1, 2, 3};
-        final Signature signer = Signature.getInstance(algorithm);
-        signer.initSign(key);
-        signer.update(text);
-        final byte[] signature = signer.sign();
-        signer.initVerify(certificate.getPublicKey());
-        signer.update(text);
-        return signer.verify(signature);
-    }
-
-    private static String day(final Instant instant) {
-        return instant.atOffset(ZoneOffset.UTC).toLocalDate().toString();
+    private Credentials load(final Contents found) throws IOException {
+        return Credentials.load(found.cert, found.key, found.ca, use);
     }
 }

@@ -7,8 +7,8 @@ import javax.net.ssl.SSLContext;
 /**
  * Which PEM files TLS is made of. Each may be null; {@code cert} and {@code key} go together.
  *
- * @param cert this end's certificate, behind it those that lead to its signer
- * @param key its key, PKCS#8 and not encrypted
+ * @param cert this end's certificate and its intermediates
+ * @param key its key, not encrypted
  * @param ca the certificates of those who sign the other end's; null: those that Java trusts
  */
 public record TlsFiles(Path cert, Path key, Path ca) {

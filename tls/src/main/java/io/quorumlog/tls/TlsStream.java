@@ -6,7 +6,10 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.SelectionKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -30,6 +33,7 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
     private static final ByteBuffer[] NOTHING = {ByteBuffer.allocate(0)};
 
     private final TlsChannel tls;
+    private final PeerCheck check;
     private final RecordBuffers buffers = new RecordBuffers();
     private boolean mayHoldBytes = true;
     private boolean hasRead;
@@ -37,8 +41,14 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
     /** An answer that TLS itself gives must leave before reading goes on. */
     private boolean isReadHeldUp;
 
-    private TlsStream(final Function<RecordBuffers, TlsChannel> channel) {
+    /** What must hold for the other end's certificates, beyond what JSSE has checked. */
+    private interface PeerCheck {
+        void verify(X509Certificate[] chain) throws CertificateException;
+    }
+
+    private TlsStream(final Function<RecordBuffers, TlsChannel> channel, final PeerCheck check) {
         this.tls = channel.apply(buffers);
+        this.check = check;
     }
 
     /**
@@ -50,24 +60,35 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
             final ByteChannel socket, final SSLContext context, final String host, final int port) {
         final SSLEngine engine = context.createSSLEngine(host, port);
         engine.setUseClientMode(true);
+        if (host.indexOf('_') >= 0) {
+            // Java's own check refuses every name with an underscore, which Docker Compose generates and OpenSSL
+            // accepts.
+            return dialed(socket, engine, chain -> {
+                if (!CertificateNames.isFor(chain[0], host)) {
+                    throw new CertificateException("No subject alternative name matches " + host);
+                }
+            });
+        }
         final SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
-        return dialed(socket, engine);
+        return dialed(socket, engine, chain -> {});
     }
 
     /** For a member that dials another one. The caller checks for whom {@link #certificate} is. */
-    public static TlsStream member(final ByteChannel socket, final SSLContext context) {
-        final SSLEngine engine = context.createSSLEngine();
+    public static TlsStream member(final ByteChannel socket, final TlsContext context) {
+        final SSLEngine engine = context.current().createSSLEngine();
         engine.setUseClientMode(true);
-        return dialed(socket, engine);
+        return dialed(socket, engine, context::verifyDates);
     }
 
-    private static TlsStream dialed(final ByteChannel socket, final SSLEngine engine) {
-        return new TlsStream(buffers -> ClientTlsChannel.newBuilder(socket, engine)
-                .withPlainBufferAllocator(buffers)
-                .withEncryptedBufferAllocator(buffers)
-                .build());
+    private static TlsStream dialed(final ByteChannel socket, final SSLEngine engine, final PeerCheck check) {
+        return new TlsStream(
+                buffers -> ClientTlsChannel.newBuilder(socket, engine)
+                        .withPlainBufferAllocator(buffers)
+                        .withEncryptedBufferAllocator(buffers)
+                        .build(),
+                check);
     }
 
     /**
@@ -77,11 +98,13 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
      * @param needsCertificate whether it is refused without one
      */
     public static TlsStream server(final ByteChannel socket, final TlsContext context, final boolean needsCertificate) {
-        return new TlsStream(buffers -> ServerTlsChannel.newBuilder(socket, context.current())
-                .withEngineFactory(from -> accepting(from, context.hasSigners(), needsCertificate))
-                .withPlainBufferAllocator(buffers)
-                .withEncryptedBufferAllocator(buffers)
-                .build());
+        return new TlsStream(
+                buffers -> ServerTlsChannel.newBuilder(socket, context.current())
+                        .withEngineFactory(from -> accepting(from, context.hasSigners(), needsCertificate))
+                        .withPlainBufferAllocator(buffers)
+                        .withEncryptedBufferAllocator(buffers)
+                        .build(),
+                context::verifyClient);
     }
 
     private static SSLEngine accepting(
@@ -107,6 +130,7 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
     public int handshake() throws IOException {
         try {
             tls.handshake();
+            verifyPeer();
             return 0;
         } catch (final NeedsReadException e) {
             return SelectionKey.OP_READ;
@@ -115,6 +139,19 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
         } catch (final SSLException e) {
             sendAlert();
             throw e;
+        }
+    }
+
+    private void verifyPeer() throws SSLException {
+        final X509Certificate[] chain = peerChain();
+        try {
+            if (chain.length > 0) {
+                check.verify(chain);
+            }
+        } catch (final CertificateException e) {
+            throw new SSLException(
+                    "the certificate of '" + CertificateNames.identity(chain[0]) + "' is not valid: " + e.getMessage(),
+                    e);
         }
     }
 
@@ -135,10 +172,16 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
 
     /** The other end's certificate, signed by one of those that the context trusts; null if it gave none. */
     public X509Certificate certificate() {
+        final X509Certificate[] chain = peerChain();
+        return chain.length == 0 ? null : chain[0];
+    }
+
+    private X509Certificate[] peerChain() {
         try {
-            return (X509Certificate) tls.getSslEngine().getSession().getPeerCertificates()[0];
+            final Certificate[] chain = tls.getSslEngine().getSession().getPeerCertificates();
+            return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
         } catch (final SSLPeerUnverifiedException e) {
-            return null;
+            return new X509Certificate[0];
         }
     }
 

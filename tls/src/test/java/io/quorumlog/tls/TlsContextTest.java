@@ -10,14 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.certificates.TestCertificates;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
+import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,7 +76,8 @@ final class TlsContextTest {
         final TestCertificates.Pair early = certificates.local("early");
         final TlsContext context = TlsContext.open(new TlsFiles(early.cert(), early.key(), certificates.ca()));
         final SSLContext first = context.current();
-        writeValidSoon(early);
+        certificates.validBetween(
+                "early", Instant.now().plusSeconds(4), Instant.now().plusSeconds(600));
         assertFalse(context.renew());
         assertSays(
                 "is valid only from",
@@ -95,33 +91,17 @@ final class TlsContextTest {
         assertNotSame(first, context.current());
     }
 
-    /** Uses keytool, because {@code openssl x509} before 3.4 can't set a certificate's beginning. */
-    private static void writeValidSoon(final TestCertificates.Pair pair) throws Exception {
-        final Path file = directory.resolve("soon.p12");
-        final String password = "changeit";
-        final List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/keytool"));
-        command.addAll(List.of("-genkeypair -alias own -keyalg EC -dname CN=soon -startdate +4S".split(" ")));
-        command.addAll(List.of("-keystore", file.toString(), "-storepass", password));
-        assertEquals(0, new ProcessBuilder(command).start().waitFor());
-        final KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
-        writePem(pair.cert(), "CERTIFICATE", store.getCertificate("own").getEncoded());
-        writePem(
-                pair.key(),
-                "PRIVATE KEY",
-                store.getKey("own", password.toCharArray()).getEncoded());
-    }
-
-    private static void writePem(final Path file, final String kind, final byte[] bytes) throws IOException {
-        final String block = Base64.getMimeEncoder().encodeToString(bytes);
-        Files.writeString(file, "-----BEGIN " + kind + "-----\n" + block + "\n-----END " + kind + "-----\n");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"UTF-16", "ISO-8859-1"})
     void filesAsPeopleSaveThemAreRead(final String charset) throws IOException {
         final Path cert = saved(own.cert(), "windows.crt", Charset.forName(charset));
         final Path key = saved(own.key(), "windows.key", Charset.forName(charset));
-        assertTrue(TlsContext.open(new TlsFiles(cert, key, null)).expiry().isAfter(java.time.Instant.now()));
+        final Instant now = Instant.now();
+        assertTrue(TlsContext.open(new TlsFiles(cert, key, null))
+                .expiries()
+                .get(0)
+                .notAfter()
+                .isAfter(now));
     }
 
     private static Path saved(final Path file, final String name, final Charset charset) throws IOException {
@@ -138,24 +118,9 @@ final class TlsContextTest {
         assertSays("holds no key", refusal(own.cert(), own.cert(), null));
         assertSays("tls-ca=", refusal(null, null, own.key()));
 
-        final Path der = directory.resolve("der.crt");
-        final String block = Files.readString(own.cert()).replaceAll("-----[A-Z ]+-----", "");
-        Files.write(der, Base64.getMimeDecoder().decode(block));
-        assertSays("is in DER", refusal(der, own.key(), null));
-
-        final Path oldKey = directory.resolve("old.key");
-        Files.writeString(oldKey, Files.readString(own.key()).replace("PRIVATE", "EC PRIVATE"));
-        assertSays("openssl pkcs8 -topk8 -nocrypt -in " + oldKey, refusal(own.cert(), oldKey, null));
-        Files.writeString(oldKey, Files.readString(own.key()).replace("PRIVATE", "ENCRYPTED PRIVATE"));
-        assertSays("holds an encrypted key", refusal(own.cert(), oldKey, null));
-    }
-
-    @Test
-    void chainMustBeginWithTheOwnCertificate() throws IOException {
-        final Path chain = directory.resolve("chain.crt");
-        Files.copy(certificates.ca(), chain, StandardCopyOption.REPLACE_EXISTING);
-        Files.writeString(chain, Files.readString(chain) + Files.readString(own.cert()), StandardCharsets.US_ASCII);
-        assertSays("does not begin with this end's own certificate", refusal(chain, own.key(), null));
+        final Path damaged = directory.resolve("damaged.key");
+        Files.writeString(damaged, Files.readString(own.key()).replaceFirst("\n.*\n", "\n"));
+        assertSays("tls-key=" + damaged + ": its PRIVATE KEY block is damaged", refusal(own.cert(), damaged, null));
     }
 
     @Test
@@ -172,7 +137,7 @@ final class TlsContextTest {
                 new String[] {"common", "node2.example", "a.b.logs.example", "logs.example", "10.0.0.8", "example"}) {
             assertFalse(CertificateNames.isFor(certificate, host), host);
         }
-        assertEquals("common", CertificateNames.commonName(certificate));
+        assertEquals("common", CertificateNames.identity(certificate));
         assertSays("*.logs.example, 10.0.0.7", CertificateNames.describe(certificate));
     }
 }

@@ -16,13 +16,18 @@ import java.nio.channels.ByteChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TlsStreamTest {
     private static final int SEEDS = 60;
@@ -167,7 +172,7 @@ final class TlsStreamTest {
     @Test
     void certificateOfTheOtherEndIsKnown() throws IOException {
         final TlsStream[] ends = connect(node, user, "127.0.0.1");
-        assertEquals("ops", CertificateNames.commonName(ends[0].certificate()));
+        assertEquals("ops", CertificateNames.identity(ends[0].certificate()));
         assertTrue(CertificateNames.isFor(ends[1].certificate(), "localhost"));
     }
 
@@ -181,6 +186,41 @@ final class TlsStreamTest {
     void nodeWithAnotherHostsCertificateIsRefused() {
         final SSLException refusal = assertThrows(SSLException.class, () -> connect(node, user, "node7"));
         assertTrue(refusal.getMessage().contains("node7"), refusal.getMessage());
+    }
+
+    @Test
+    void hostWithAnUnderscoreIsVerifiedLikeAnyOther() throws IOException {
+        final TlsContext shop = context(certificates.make("shop", "shop", 1, "subjectAltName=DNS:shop_log_1"));
+
+        assertTrue(CertificateNames.isFor(connect(shop, user, "shop_log_1")[1].certificate(), "shop_log_1"));
+        final SSLException refusal = assertThrows(SSLException.class, () -> connect(shop, user, "shop_log_2"));
+        assertTrue(refusal.getMessage().contains("shop_log_2"), refusal.getMessage());
+    }
+
+    /** On the client port, and on the peer port. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Timeout(60)
+    void expiredCertificateCanNotResumeItsSession(final boolean needsCertificate) throws Exception {
+        connect(node, user, "localhost"); // loads the classes before the time runs
+        certificates.user("brief");
+        final Instant end = Instant.now().plusSeconds(5);
+        final SSLContext brief = context(certificates.validBetween("brief", end.minusSeconds(600), end))
+                .current();
+        final TlsStream[] first = connect(node, brief, "localhost", needsCertificate);
+        first[0].write(ByteBuffer.allocate(1));
+        while (first[1].read(ByteBuffer.allocate(1)) == 0) {
+            first[0].flush(); // The session ticket precedes the byte.
+        }
+        while (!Instant.now().isAfter(end)) {
+            Thread.sleep(50);
+        }
+
+        final SSLException refusal =
+                assertThrows(SSLException.class, () -> connect(node, brief, "localhost", needsCertificate));
+
+        // A full handshake would fail earlier, with JSSE's own message.
+        assertTrue(refusal.getMessage().startsWith("the certificate of 'brief' is not valid"), refusal.getMessage());
     }
 
     @Test
@@ -201,14 +241,19 @@ final class TlsStreamTest {
     }
 
     /** @return server and client after their handshake */
-    private static TlsStream[] connect(final TlsContext serving, final TlsContext asking, final String host)
+    static TlsStream[] connect(final TlsContext serving, final TlsContext asking, final String host)
+            throws IOException {
+        return connect(serving, asking.current(), host, false);
+    }
+
+    private static TlsStream[] connect(
+            final TlsContext serving, final SSLContext asking, final String host, final boolean needsCertificate)
             throws IOException {
         final Pipe there = new Pipe();
         final Pipe back = new Pipe();
         final SplittableRandom random = new SplittableRandom(1);
-        final TlsStream server = TlsStream.server(new End(there, back, random, MOST_BYTES), serving, false);
-        final TlsStream client =
-                TlsStream.client(new End(back, there, random, MOST_BYTES), asking.current(), host, 6500);
+        final TlsStream server = TlsStream.server(new End(there, back, random, MOST_BYTES), serving, needsCertificate);
+        final TlsStream client = TlsStream.client(new End(back, there, random, MOST_BYTES), asking, host, 6500);
         shakeHands(client, server);
         return new TlsStream[] {server, client};
     }

@@ -105,6 +105,10 @@ public final class RequestParser {
     private static final int APPEND_WORD_OFFSET = 8;
     private static final int APPEND_WORD_LENGTH = 6;
 
+    private static final String TLS_REFUSAL = "TLS is not enabled on this connection";
+    private static final byte TLS_HANDSHAKE = 0x16;
+    private static final byte TLS_MAJOR_VERSION = 3;
+
     private final int maxPayloadBytes;
     private int maxRequestBytes;
     private final Request request = new Request();
@@ -253,6 +257,11 @@ public final class RequestParser {
     /** Whether the error is a PROXY protocol header at the connection's beginning. */
     public boolean isProxyHeader() {
         return ProxyHeader.REFUSAL.equals(error);
+    }
+
+    /** Whether the error is a TLS handshake in place of a request. */
+    public boolean isTlsHello() {
+        return TLS_REFUSAL.equals(error);
     }
 
     /** Forgets everything: for the first byte of another connection. */
@@ -462,6 +471,13 @@ public final class RequestParser {
     }
 
     private Result parseLine(DirectBuffer buffer, int offset, int from, int limit) {
+        if (limit - offset >= 2
+                && buffer.getByte(offset) == TLS_HANDSHAKE
+                && buffer.getByte(offset + 1) == TLS_MAJOR_VERSION) {
+            // A hello may contain lines that an attacker chose, such as a server name.
+            fail(TLS_REFUSAL, offset);
+            return failure;
+        }
         int longest = offset + MAX_INLINE_BYTES;
         int end = (int) Math.min(limit, longest + 2L); // CR LF behind a longest line
         int lf = from;

@@ -132,6 +132,16 @@ class RequestParserTest {
         assertEquals(List.of("inline [PING]", "http"), found(MAX_PAYLOAD, input));
     }
 
+    /** A hello need not contain a line end, so the parser does not wait for one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\u0016\u0003", "\u0016\u0003\u0001\u0002\0 server name\r\nAPPEND evil\r\n"})
+    void tlsHelloEndsTheConnection(String hello) {
+        String error = "error TLS is not enabled on this connection";
+
+        assertEquals(List.of(error), found(MAX_PAYLOAD, hello));
+        assertEquals(List.of("inline [PING]", error), found(MAX_PAYLOAD, "PING\r\n" + hello));
+    }
+
     private static final String PROXY_ERROR = "error the PROXY protocol is not spoken here; turn it off for this port";
 
     /** Version 2 comes with the binary addresses of an IPv4 connection. */

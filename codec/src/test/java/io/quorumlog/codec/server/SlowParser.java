@@ -70,6 +70,9 @@ final class SlowParser {
     }
 
     private String inline() throws Incomplete, Malformed {
+        if (rest.startsWith("\u0016\u0003")) {
+            throw new Malformed("TLS is not enabled on this connection");
+        }
         int lf = rest.indexOf('\n');
         if (lf > 65537 || (lf < 0 && rest.length() > 65537)) {
             throw new Malformed("too big inline request");
