@@ -5,7 +5,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,7 @@ final class StandardError extends OutputStream {
                 new FileOutputStream(FileDescriptor.err),
                 lost -> LoggerFactory.getLogger(StandardError.class)
                         .warn("nobody read standard error; lines lost: {}", lost));
-        final PrintStream stream = new PrintStream(standardError, false, StandardCharsets.UTF_8);
+        final PrintStream stream = new EscapingPrintStream(standardError);
         System.setErr(stream);
         System.setOut(stream);
         return standardError;
