@@ -19,7 +19,7 @@ import java.util.function.Function;
  * loop does not. That thread accepts, and closes connections whose time is over; others read and answer, one a
  * connection.
  *
- * <p>Only GET and HEAD of a path are understood, and each connection gets one answer. With {@link #MOST_CONNECTIONS}
+ * <p>Only GET, HEAD and OPTIONS of a path are understood, and each connection gets one answer. With {@link #MOST_CONNECTIONS}
  * open, a new one takes the place of the oldest: an honest client needs milliseconds.
  */
 public final class HttpPort implements AutoCloseable {
@@ -223,18 +223,22 @@ public final class HttpPort implements AutoCloseable {
             Reply reply = null;
             if (!isHttp) {
                 reply = Reply.text(400, "this port speaks HTTP/1.1");
-            } else if (!isHead && !words[0].equals("GET")) {
-                reply = Reply.text(405, "only GET and HEAD");
+            } else if (!isHead && !words[0].equals("GET") && !words[0].equals("OPTIONS")) {
+                reply = Reply.text(405, "only GET, HEAD and OPTIONS");
             } else {
                 reply = answers.apply(words[1].split("\\?", 2)[0]);
             }
-            write(reply == null ? Reply.text(404, "here are /metrics, /health/live and /health/ready") : reply, isHead);
+            write(
+                    reply == null
+                            ? Reply.text(404, "here are /metrics, /health/live, /health/ready and /health/leader")
+                            : reply,
+                    isHead);
         }
 
         private void write(final Reply reply, final boolean isHead) throws IOException {
             final byte[] head = ("HTTP/1.1 " + reply.status() + " " + reason(reply.status()) + "\r\nContent-Type: "
                             + reply.contentType() + "\r\nContent-Length: " + reply.body().length
-                            + (reply.status() == 405 ? "\r\nAllow: GET, HEAD" : "")
+                            + (reply.status() == 405 ? "\r\nAllow: GET, HEAD, OPTIONS" : "")
                             + "\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
             final byte[] all = new byte[head.length + (isHead ? 0 : reply.body().length)];

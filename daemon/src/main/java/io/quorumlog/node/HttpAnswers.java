@@ -3,6 +3,7 @@ package io.quorumlog.node;
 import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.MetricsText;
 import io.quorumlog.net.HttpPort.Reply;
+import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.NodeStatus;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,8 @@ record HttpAnswers(NodeMetrics metrics, long electionTimeoutMs) implements Funct
         return switch (path) {
             case "/metrics" -> new Reply(OK, MetricsText.CONTENT_TYPE, metrics.text());
             case "/health/live" -> live();
-            case "/health/ready" -> ready();
+            case "/health/ready" -> whenRunning(this::ready);
+            case "/health/leader" -> whenRunning(HttpAnswers::leader);
             default -> null;
         };
     }
@@ -40,13 +42,13 @@ record HttpAnswers(NodeMetrics metrics, long electionTimeoutMs) implements Funct
         };
     }
 
-    private Reply ready() {
+    private Reply whenRunning(final Function<Figures, Reply> answer) {
         return switch (metrics.phase()) {
             case STARTING -> Reply.text(UNAVAILABLE, "starting");
             case STOPPING -> Reply.text(UNAVAILABLE, "stopping");
             case RUNNING -> {
                 final Figures figures = metrics.ask();
-                yield figures == null ? standsStill() : ready(figures);
+                yield figures == null ? standsStill() : answer.apply(figures);
             }
         };
     }
@@ -63,6 +65,12 @@ record HttpAnswers(NodeMetrics metrics, long electionTimeoutMs) implements Funct
             return Reply.text(UNAVAILABLE, "no leader");
         }
         return figures.replica().isCaughtUp() ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "catching up");
+    }
+
+    /** For a load balancer. A leader that is cut off steps down by itself. */
+    static Reply leader(final Figures figures) {
+        final String role = figures.replica().status().role();
+        return Reply.text(role.equals(RoleKind.LEADER.toString()) ? OK : UNAVAILABLE, role);
     }
 
     private Reply standsStill() {

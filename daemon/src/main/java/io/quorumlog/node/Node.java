@@ -239,7 +239,7 @@ final class Node {
             } catch (final UnknownHostException e) {
                 final ClusterSpec.Member self = config.self();
                 final String problem = "can't listen on ports " + self.peer().port() + " and "
-                        + self.client().port() + ": host " + config.bind() + ", from " + config.bindSource()
+                        + config.clientListenPort() + ": host " + config.bind() + ", from " + config.bindSource()
                         + ", has no address";
                 if (config.isBindNamed()) {
                     throw new CannotStartException(
@@ -257,8 +257,7 @@ final class Node {
     private ListeningPorts openPorts(final InetAddress bindAddress, final ClusterSpec.Member self)
             throws CannotStartException {
         try {
-            return ListeningPorts.open(
-                    bindAddress, self.peer().port(), self.client().port());
+            return ListeningPorts.open(bindAddress, self.peer().port(), config.clientListenPort());
         } catch (final IOException e) {
             throw new CannotStartException(e.getMessage() + "; the address is from " + config.bindSource(), e);
         }

@@ -30,6 +30,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param bindSource which setting {@code bind} comes from and how it is written there, for messages
  * @param isBindNamed whether the operator named that very address: by {@code bind}, or in digits as the member's peer
  *     host
+ * @param clientListenPort where it listens for clients; the port in {@code cluster} is the advertised one
  * @param isFsync whether an entry is acknowledged only when it is on stable storage
  * @param heartbeatMs leader's heartbeat interval
  * @param electionTimeoutMs minimum election timeout; at least twice {@code heartbeatMs}
@@ -51,6 +52,7 @@ record NodeConfig(
         String bind,
         String bindSource,
         boolean isBindNamed,
+        int clientListenPort,
         boolean isFsync,
         int heartbeatMs,
         int electionTimeoutMs,
@@ -276,6 +278,7 @@ record NodeConfig(
                     bindSource(self),
                     values.get(Setting.BIND) != null
                             || HostPort.isAddress(self.peer().host()),
+                    clientListenPort(self),
                     choice(Setting.DURABILITY, "fsync", "page-cache") == 0,
                     heartbeatMs,
                     electionTimeoutMs,
@@ -401,6 +404,17 @@ record NodeConfig(
                 throw wrong(Setting.BIND, "must be a name or an IPv4 or IPv6 address, without a port");
             }
             return host;
+        }
+
+        private int clientListenPort(final ClusterSpec.Member self) {
+            if (values.get(Setting.CLIENT_LISTEN) == null) {
+                return self.client().port();
+            }
+            final int port = number(Setting.CLIENT_LISTEN, 1, ClusterSpec.MAX_PORT);
+            if (port == self.peer().port()) {
+                throw wrong(Setting.CLIENT_LISTEN, "is this member's peer port; they must differ");
+            }
+            return port;
         }
 
         private HostPort http(final ClusterSpec.Member self) {

@@ -15,7 +15,7 @@ final class OpenPorts {
     static void warn(final NodeConfig config, final InetAddress bindAddress) {
         final NodeConfig.Clients clients = config.clients();
         final int peerPort = config.self().peer().port();
-        final int clientPort = config.self().client().port();
+        final int clientPort = config.clientListenPort();
         final String address = bindAddress.getHostAddress();
         if (clients.users() != null || config.tls().files().ca() != null) {
             warnOfPeerPort(config.tls().peers(), peerPort);

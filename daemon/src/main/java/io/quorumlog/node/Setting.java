@@ -19,6 +19,11 @@ enum Setting {
             "accept (where data-dir holds no data, a new log begins) or refuse (its disk is taken to be missing, unless it"
                     + " holds an empty file NEW)"),
     BIND("ADDRESS", null, "address on which both ports listen, such as 0.0.0.0 (default: the member's own peer host)"),
+    CLIENT_LISTEN(
+            "PORT",
+            null,
+            "port on which this member listens for clients, if they reach it through another one, as with NAT or a container's"
+                    + " published port (default: its client port in cluster)"),
     DURABILITY(
             "MODE",
             "fsync",
@@ -46,10 +51,10 @@ enum Setting {
     HTTP(
             "[HOST:]PORT",
             null,
-            "port for GET /metrics, /health/live and /health/ready, on the address of bind unless it names a host"
+            "port for GET /metrics and /health/live, /ready and /leader, on the address of bind unless it names a host"
                     + " (default: none); whoever reaches it may read these, but no entries"),
-    TLS_CERT("FILE", null, "PEM file: this member's certificate, and behind it those that lead to its signer"),
-    TLS_KEY("FILE", null, "PEM file: that certificate's key, in PKCS#8, not encrypted"),
+    TLS_CERT("FILE", null, "PEM file: this member's certificate and its intermediates"),
+    TLS_KEY("FILE", null, "PEM file: that certificate's key, not encrypted"),
     TLS_CA("FILE", null, "PEM file: the certificates of those who sign members and clients"),
     TLS_CLIENTS("MODE", "off", "on the client port: off, both (each client speaks TLS or not) or only (all speak TLS)"),
     TLS_PEERS(

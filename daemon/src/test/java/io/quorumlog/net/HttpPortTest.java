@@ -71,8 +71,8 @@ class HttpPortTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             GET /ill HTTP/1.0    | HTTP/1.1 503 Service Unavailable | not well
-            GET /b HTTP/1.1      | HTTP/1.1 404 Not Found           | here are /metrics, /health/live and /health/ready
-            POST /a HTTP/1.1     | HTTP/1.1 405 Method Not Allowed  | only GET and HEAD
+            GET /b HTTP/1.1      | HTTP/1.1 404 Not Found           | here are /metrics, /health/live, /health/ready and /health/leader
+            POST /a HTTP/1.1     | HTTP/1.1 405 Method Not Allowed  | only GET, HEAD and OPTIONS
             HEAD /a HTTP/1.1     | HTTP/1.1 200 OK                  | ''
             PING                 | HTTP/1.1 400 Bad Request         | this port speaks HTTP/1.1
             GET /a HTTP/2        | HTTP/1.1 400 Bad Request         | this port speaks HTTP/1.1

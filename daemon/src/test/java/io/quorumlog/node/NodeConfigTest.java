@@ -370,4 +370,19 @@ final class NodeConfigTest {
         return assertThrows(ConfigException.class, () -> NodeConfig.parse(all.toArray(String[]::new), Map.of(), "1"))
                 .getMessage();
     }
+
+    @Test
+    void listeningPortMayDifferFromTheAdvertisedOneButNotBeThePeerPort() {
+        assertEquals(6500, parse("--node-id=1", "--cluster=" + MEMBERS).clientListenPort());
+        final NodeConfig config = parse("--node-id=1", "--cluster=" + MEMBERS, "--client-listen=7000");
+        assertEquals(
+                List.of(7000, 6500),
+                List.of(config.clientListenPort(), config.self().client().port()));
+        assertEquals(
+                "client-listen=5500: is this member's peer port; they must differ",
+                assertThrows(
+                                ConfigException.class,
+                                () -> parse("--node-id=1", "--cluster=" + MEMBERS, "--client-listen=5500"))
+                        .getMessage());
+    }
 }

@@ -102,7 +102,7 @@ final class MetricsIT {
 
     @Test
     void promtoolTakesTheAlertsTheirTestsAndThePagesConfiguration() throws IOException {
-        final String promtool = PrometheusTool.PROMTOOL.path();
+        final String promtool = UnpackedTool.PROMTOOL.path();
         final String tests = Monitoring.DIRECTORY.resolve("alerts-test.yml").toString();
 
         Commands.check(promtool, "test", "rules", tests);

@@ -353,7 +353,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Makes a member lead that does not. */
-    void lead(final int id) {
+    public void lead(final int id) {
         untilTrue("member " + id + " to lead", () -> {
             final int leader = leader();
             if (leader != 0 && leader != id) {

@@ -32,7 +32,7 @@ final class PrometheusServer implements AutoCloseable {
     private PrometheusServer(final Path configuration) throws IOException {
         final Path directory = configuration.toAbsolutePath().getParent();
         process = new ProcessBuilder(
-                        PrometheusTool.PROMETHEUS.path(),
+                        UnpackedTool.PROMETHEUS.path(),
                         "--config.file=" + configuration.toAbsolutePath(),
                         "--storage.tsdb.path=" + directory.resolve("prometheus"),
                         "--web.listen-address=127.0.0.1:" + port,

@@ -1,0 +1,118 @@
+package io.quorumlog.process;
+
+import static io.quorumlog.process.ProcessCluster.untilTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.processes.FreePorts;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The HAProxy configuration of {@code docs/load-balancer.md}, in front of nodes that advertise other ports than they listen on. */
+final class LoadBalancerIT {
+    private static final int FIRST_ADVERTISED_PORT = 16500;
+
+    private final int proxyPort = FreePorts.next();
+    private final int firstHttpPort = FreePorts.nextRun(3);
+
+    @RegisterExtension
+    final ProcessCluster cluster = new ProcessCluster(3) {
+        @Override
+        public String clusterSetting() {
+            return "1=127.0.0.1:%d/nat.invalid:16500,2=127.0.0.1:%d/nat.invalid:16501,3=127.0.0.1:%d/nat.invalid:16502"
+                    .formatted(peerPort(1), peerPort(2), peerPort(3));
+        }
+
+        @Override
+        public List<String> arguments(final int id) {
+            final List<String> arguments = super.arguments(id);
+            arguments.addAll(List.of("--http=" + httpPort(id), "--client-listen=" + clientPort(id)));
+            return arguments;
+        }
+    };
+
+    private int httpPort(final int id) {
+        return firstHttpPort + id - 1;
+    }
+
+    @Test
+    void oneAddressFollowsTheLeaderThroughATransferAndAKill() throws Exception {
+        final String haproxy = UnpackedTool.HAPROXY.path();
+        cluster.startAll();
+        final Process proxy = new ProcessBuilder(
+                        haproxy, "-db", "-f", configuration().toString())
+                .redirectErrorStream(true)
+                .redirectOutput(cluster.directory().resolve("haproxy.log").toFile())
+                .start();
+        try (RespClient connected = connectToLeader()) {
+            final int first = Integer.parseInt(connected.status().get("node_id"));
+            cluster.lead(cluster.follower(first));
+            assertTrue(
+                    connected.isClosedByPeer(), "a client that does not identify itself is disconnected by the proxy");
+            connectToLeader().close();
+
+            cluster.kill(cluster.awaitLeader());
+            connectToLeader().close();
+        } finally {
+            proxy.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void onlyTheLeaderAnswers200AndClientsAreToldTheAdvertisedPort() {
+        cluster.startAll();
+
+        untilTrue("a stable leader to answer", () -> {
+            final int leader = cluster.awaitLeader();
+            final int follower = cluster.follower(leader);
+            boolean isRight = ("nat.invalid:" + (FIRST_ADVERTISED_PORT + leader - 1))
+                    .equals(cluster.status(follower).get("leader_address"));
+            for (final String method : List.of("GET", "HEAD", "OPTIONS")) {
+                isRight &= status(method, leader) == 200 && status(method, follower) == 503;
+            }
+            return isRight;
+        });
+    }
+
+    private int status(final String method, final int id) throws IOException {
+        final HttpURLConnection request =
+                (HttpURLConnection) URI.create("http://127.0.0.1:" + httpPort(id) + "/health/leader")
+                        .toURL()
+                        .openConnection();
+        request.setRequestMethod(method);
+        try {
+            return request.getResponseCode();
+        } finally {
+            request.disconnect();
+        }
+    }
+
+    /** Reconnects until an append through the proxy succeeds. */
+    private RespClient connectToLeader() {
+        final RespClient[] client = new RespClient[1];
+        untilTrue("an append through the proxy", () -> {
+            if (client[0] != null) {
+                client[0].close();
+            }
+            client[0] = new RespClient(proxyPort);
+            return client[0].call("APPEND", "hello") instanceof Long;
+        });
+        return client[0];
+    }
+
+    private Path configuration() throws IOException {
+        String text = Files.readString(Version.ROOT.resolve("docs/load-balancer.md"))
+                .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1")
+                .replace(":6379", ":" + proxyPort);
+        for (int id = 1; id <= cluster.size(); id++) {
+            text = text.replace(
+                    "10.0.0." + id + ":6500 port 7500", cluster.clientAddress(id) + " port " + httpPort(id));
+        }
+        return Files.writeString(cluster.directory().resolve("haproxy.cfg"), text);
+    }
+}
