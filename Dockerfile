@@ -46,7 +46,7 @@ FROM eclipse-temurin:25-jre
 # The user owns the directory, and so a named volume that is first mounted there.
 RUN useradd --system --uid 10001 --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin \
         quorumlog \
-    && mkdir /data \
+    && mkdir -m 750 /data \
     && chown quorumlog:quorumlog /data
 COPY --from=build /build/programs /build/daemon/target/quorumlog-daemon.jar /opt/quorumlog/
 USER quorumlog

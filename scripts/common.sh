@@ -96,28 +96,6 @@ run_java() {
     exec sh "${self%/*}/run-java" "$java" $(java_flags) "$@"
 }
 
-# FILE: takes settings from its lines, QUORUMLOG_NAME=value, but for those that the environment has. What editors on Windows
-# put at the file's beginning and at the end of its lines is no part of them.
-read_settings() {
-    byte_order_mark=$(printf '\357\273\277')
-    cr=$(printf '\r')
-    while IFS= read -r line || [ -n "$line" ]; do
-        line=${line#"$byte_order_mark"}
-        line=${line%"$cr"}
-        name=${line%%=*}
-        case $name in
-            '' | '#'*) continue ;;
-            QUORUMLOG_*[!A-Z_]* | "$line") die 2 "$1: '$line': expected QUORUMLOG_NAME=value, or # and a comment" ;;
-            QUORUMLOG_*) ;;
-            *) die 2 "$1: '$line': expected QUORUMLOG_NAME=value, or # and a comment" ;;
-        esac
-        case $line in
-            *[[:cntrl:]]*) die 2 "$1: $name holds a control character, which can't be seen; write the line anew" ;;
-        esac
-        if eval "[ -z \"\${$name+set}\" ]"; then export "$name=${line#*=}"; fi
-    done <"$1"
-}
-
 # Java reads its arguments and file names by the locale; in a locale of ASCII only it can't even name an umlaut.
 use_utf8() {
     case ${LC_ALL:-${LC_CTYPE:-${LANG-}}} in

@@ -20,8 +20,12 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -52,6 +56,10 @@ public final class LogDirectory implements AutoCloseable {
 
     /** The setting that names the directory. */
     private static final String SETTING = "data-dir";
+
+    /** The umask still applies. A group may read, for backups. */
+    private static final FileAttribute<Set<PosixFilePermission>> NOT_FOR_OTHERS =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"));
 
     static final String LOCK_NAME = "LOCK";
     static final String VERIFY_NAME = "VERIFY";
@@ -235,7 +243,7 @@ public final class LogDirectory implements AutoCloseable {
 
     private static void create(final Path directory) {
         try {
-            Files.createDirectory(directory);
+            Files.createDirectory(directory, NOT_FOR_OTHERS);
             final Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
                 FileForce.forceDirectory(parent);

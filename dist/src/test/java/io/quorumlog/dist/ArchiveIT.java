@@ -13,6 +13,7 @@ import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The archive, unpacked elsewhere and used as its pages say, by somebody who is not root. */
 @Timeout(120)
@@ -179,11 +182,62 @@ final class ArchiveIT {
         assertEquals(2, outcome.status());
         assertTrue(outcome.output().contains("'QUORUMLOG_NODE_ID 1': expected QUORUMLOG_NAME=value"), outcome.output());
 
-        Files.writeString(settings, "QUORUMLOG_DATA_DIR=/var/lib\t\n");
+        Files.writeString(settings, "QUORUMLOG_DATA_DIR=/var/\tlib\n");
         final Outcome unseen = run(List.of(home + "/bin/quorumlog-node"), Map.of());
         assertEquals(2, unseen.status());
         assertTrue(
-                unseen.output().contains(settings + ": QUORUMLOG_DATA_DIR holds a control character"), unseen.output());
+                unseen.output().contains("(QUORUMLOG_DATA_DIR)=/var/?lib: holds the control character"),
+                unseen.output());
+    }
+
+    @Test
+    void lastValueWinsAndANewDataDirectoryIsClosedToOthers() throws Exception {
+        final int port = FreePorts.nextRun(2);
+        final Path data = directory.resolve("data/new");
+        Files.writeString(home.resolve("conf/quorumlog.env"), """
+                QUORUMLOG_NODE_ID="1"
+                QUORUMLOG_CLUSTER='1=127.0.0.1:%d:%d'
+                  # indented
+                QUORUMLOG_DATA_DIR=%s\s
+                QUORUMLOG_DURABILITY=fsync
+                JAVA_OPTS=-Dfrom=file -Xmx90m
+                QUORUMLOG_DURABILITY=page-cache
+                """.formatted(port, port + 1, data));
+
+        node = start(List.of(home + "/bin/quorumlog-node"), Map.of());
+
+        assertTrue(new BufferedReader(new InputStreamReader(node.getInputStream()))
+                .readLine()
+                .endsWith("sets QUORUMLOG_DURABILITY more than once; the last value wins"));
+        await().atMost(PATIENCE)
+                .until(() ->
+                        client("127.0.0.1:" + (port + 1), "status").output().contains("durability:page-cache"));
+        assertTrue(List.of(node.info().arguments().orElseThrow()).contains("-Dfrom=file"));
+        assertTrue(PosixFilePermissions.toString(Files.getPosixFilePermissions(data))
+                .endsWith("---"));
+        assertEquals("0027", setting(Files.readString(home.resolve("systemd/quorumlog.service")), "UMask"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {"`data `|data", "\"data\"|data", "old;QUORUMLOG_DATA_DIR=new|new"})
+    void logThatAnEarlierVersionWroteElsewhereStopsTheStart(final String lines, final String meant) throws Exception {
+        final String old = lines.split(";")[0];
+        Files.createFile(Files.createDirectory(home.resolve(old)).resolve("1.cq4"));
+        Files.writeString(home.resolve("conf/quorumlog.env"), "QUORUMLOG_DATA_DIR=" + lines.replace(';', '\n') + "\n");
+
+        final Outcome outcome = run(List.of(home + "/bin/quorumlog-node"), Map.of());
+
+        assertEquals(2, outcome.status());
+        assertTrue(
+                outcome.output().contains("is '" + meant + "', but earlier versions read it as '" + old + "'"),
+                outcome.output());
+        // Under systemd, the environment always had the value of today's parser.
+        assertTrue(run(List.of(home + "/bin/quorumlog-node"), Map.of("QUORUMLOG_DATA_DIR", meant))
+                .output()
+                .contains("node-id is missing"));
     }
 
     @Test
