@@ -12,6 +12,8 @@ interface AnsweringMember {
     durable: number;
     commit: number;
     lastClient: number;
+    /** Entries below this index are trimmed; 0 from nodes that can't trim. */
+    first: number;
     uptimeMs: number;
     blank: boolean;
 }
@@ -30,6 +32,8 @@ type Member = AnsweringMember | SilentMember;
 interface ClusterEvent {
     /** Whether nodes can be killed, paused, resumed and restarted from here. */
     demo: boolean;
+    /** Whether they could be, had the page been opened with its key. */
+    needsKey?: true;
     members: Member[];
 }
 

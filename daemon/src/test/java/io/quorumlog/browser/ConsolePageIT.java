@@ -112,7 +112,9 @@ final class ConsolePageIT {
         message.press("Enter");
 
         assertThat(page.locator("#answer"))
-                .containsText(Pattern.compile("^:[\\d,]+ in \\d+\\.\\d\\sms On disk at a majority\\.$"));
+                .containsText(Pattern.compile(
+                        "^Appended as entry [\\d,]+ in \\d+\\.\\d\\sms\\. It is on disk on a majority"));
+        assertThat(page.getByText("Filled: the node has flushed the entry")).isVisible();
         final Locator newest = page.locator("#entries .entry").first();
         assertThat(newest).containsText("hello");
         assertThat(newest.locator(".yes")).hasCount(3);
@@ -204,6 +206,7 @@ final class ConsolePageIT {
 
         assertThat(page.locator("#facts")).containsText("2 of 3 answer");
         assertThat(page.locator("#story-text")).containsText("Node " + old + " fell silent.");
+        assertThat(page.locator("#story")).isFocused();
         final int next = leader();
         assertTrue(next != old, "node " + next + " leads still");
         assertThat(page.locator("#marks button").last()).containsText("Term ");
@@ -242,6 +245,7 @@ final class ConsolePageIT {
         button("Pause: node " + follower).click();
         assertThat(page.locator("#facts")).containsText("2 of 3 answer");
         assertThat(row(follower)).containsText("connected, but silent");
+        assertThat(row(follower)).isFocused();
         button("Resume: node " + follower).click();
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
         stopped = 0;
@@ -249,6 +253,20 @@ final class ConsolePageIT {
         button("Make leader: node " + follower).click();
         assertThat(page.locator("#headline")).hasText("Node " + follower + " leads");
         assertThat(row(follower).locator(".role")).containsText("leader");
+        assertThat(row(follower)).isFocused();
+    }
+
+    @Test
+    void aPageWithoutTheKeySaysWhyButtonsAreMissing() {
+        assertThat(page.locator("#key-note")).isHidden();
+
+        page.evaluate("sessionStorage.clear()");
+        isFailureExpected = true;
+        page.reload();
+
+        assertThat(page.locator("#key-note")).containsText("opened without its key");
+        assertThat(page.locator("#key-note")).isVisible();
+        assertThat(button("Kill: node 1")).isHidden();
     }
 
     @Test

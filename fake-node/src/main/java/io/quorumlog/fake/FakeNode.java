@@ -329,6 +329,9 @@ public final class FakeNode implements AutoCloseable {
             }
             status.append("role:").append(leading() ? "leader" : "follower").append("\r\n");
             status.append("leader_address:").append(leaderAddress).append("\r\n");
+            if (first.get() > 1) {
+                status.append("first_index:").append(first.get()).append("\r\n");
+            }
             for (String key : List.of("last_index", "durable_index", "commit_index", "last_client_index")) {
                 status.append(key).append(':').append(log.size()).append("\r\n");
             }

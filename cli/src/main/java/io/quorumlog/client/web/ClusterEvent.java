@@ -13,12 +13,17 @@ final class ClusterEvent {
 
     private final ClusterWatch cluster;
     private final BooleanSupplier isDemo;
+    private final boolean hasKey;
     private byte[] json;
     private byte[] withoutTimes;
     private long madeMs;
 
-    /** @param isDemo whether the page may kill and restart the members. */
-    ClusterEvent(ClusterWatch cluster, BooleanSupplier isDemo) {
+    /**
+     * @param isDemo whether the console can kill and restart the members.
+     * @param hasKey whether the page may ask for that.
+     */
+    ClusterEvent(ClusterWatch cluster, BooleanSupplier isDemo, boolean hasKey) {
+        this.hasKey = hasKey;
         this.cluster = cluster;
         this.isDemo = isDemo;
     }
@@ -37,7 +42,11 @@ final class ClusterEvent {
 
     private byte[] json(long nowMs) {
         return JsonText.object(object -> {
-            object.writeBooleanField("demo", isDemo.getAsBoolean());
+            boolean isLocal = isDemo.getAsBoolean();
+            object.writeBooleanField("demo", isLocal && hasKey);
+            if (isLocal && !hasKey) {
+                object.writeBooleanField("needsKey", true);
+            }
             object.writeArrayFieldStart("members");
             for (ClusterWatch.Row row : cluster.rows()) {
                 object.writeStartObject();
@@ -69,6 +78,7 @@ final class ClusterEvent {
         json.writeNumberField("durable", status.number("durable_index"));
         json.writeNumberField("commit", status.number("commit_index"));
         json.writeNumberField("lastClient", status.number("last_client_index"));
+        json.writeNumberField("first", status.number("first_index"));
         json.writeNumberField("uptimeMs", nowMs == NO_TIME ? 0 : status.number("uptime_ms"));
         json.writeBooleanField(
                 "blank", state.sample() != null && state.sample().metrics().isBlank());

@@ -282,10 +282,19 @@ final class ClusterWatch implements AutoCloseable {
 
     /** Index of the last committed client entry of which a member says that it has it; {@link #NEVER} if none answers. */
     synchronized long lastClientIndex() {
+        return highest("last_client_index");
+    }
+
+    /** The first index that no member has trimmed; {@link #NEVER} if none answers. */
+    synchronized long firstIndex() {
+        return highest("first_index");
+    }
+
+    private long highest(String key) {
         return watches()
                 .map(ClusterWatch::answer)
                 .flatMap(Optional::stream)
-                .mapToLong(status -> status.number("last_client_index"))
+                .mapToLong(status -> status.number(key))
                 .max()
                 .orElse(NEVER);
     }

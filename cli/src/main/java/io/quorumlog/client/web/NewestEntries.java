@@ -77,6 +77,7 @@ final class NewestEntries implements Runnable {
         if (last == ClusterWatch.NEVER) {
             return;
         }
+        window = window.trimmedBelow(cluster.firstIndex());
         long known = window.last();
         try {
             if (last > known) {

@@ -1,5 +1,7 @@
 package io.quorumlog.client.web;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -7,6 +9,8 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +29,8 @@ import java.util.stream.Stream;
  */
 final class RequestGuard {
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
+    private static final Pattern IPV6 =
+            Pattern.compile("\\[?(\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*)(?:%[^\\]]*)?(?:\\](?::\\d+)?)?");
     private static final int TOKEN_BYTES = 16;
 
     private final Set<String> names;
@@ -100,7 +106,16 @@ final class RequestGuard {
 
     /** Without the port, for {@code ssh -L} gives another one. */
     private static String name(String host) {
-        int end = host.startsWith("[") ? host.indexOf(']') + 1 : host.indexOf(':');
+        Matcher ipv6 = IPV6.matcher(host);
+        if (ipv6.matches()) {
+            try {
+                // Browsers shorten an address, and Java does not. Text in brackets is never looked up.
+                return "[" + InetAddress.getByName("[" + ipv6.group(1) + "]").getHostAddress() + "]";
+            } catch (UnknownHostException e) {
+                return host;
+            }
+        }
+        int end = host.indexOf(':');
         return (end <= 0 ? host : host.substring(0, end)).toLowerCase(Locale.ROOT);
     }
 

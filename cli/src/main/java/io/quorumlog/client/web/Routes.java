@@ -99,8 +99,8 @@ final class Routes {
             throw new Refusal(503, "too many pages are open");
         }
         try (OutputStream out = request.begin("text/event-stream")) {
-            boolean mayKill = demo != null && guard.hasKey(request);
-            ClusterEvent members = new ClusterEvent(cluster, () -> mayKill && demo.isWatched(cluster));
+            ClusterEvent members =
+                    new ClusterEvent(cluster, () -> demo != null && demo.isWatched(cluster), guard.hasKey(request));
             List<EventStream.Kind> kinds = List.of(
                     new EventStream.Kind("cluster", 250, members::newest),
                     new EventStream.Kind("figures", 500, new Figures.ForPage(figures)::newest),

@@ -43,6 +43,19 @@ record Window(List<LogEntry> entries, List<Stretch> trimmed) {
         return new Window(List.copyOf(all.subList(cut, all.size())), gaps);
     }
 
+    /** What is left of this window after a trim. */
+    Window trimmedBelow(long first) {
+        if (entries.isEmpty() || entries.get(0).index() >= first) {
+            return this;
+        }
+        List<Stretch> gaps = new ArrayList<>(trimmed);
+        gaps.removeIf(gap -> gap.first < first);
+        // Not beyond its own end: the entries after that are still to be read.
+        gaps.add(0, new Stretch(1, Math.min(first - 1, last())));
+        return new Window(
+                entries.stream().filter(entry -> entry.index() >= first).toList(), gaps);
+    }
+
     void write(JsonGenerator json) throws IOException {
         json.writeArrayFieldStart("entries");
         for (LogEntry entry : entries) {

@@ -1,6 +1,6 @@
 // Appending an entry, and what is known of it then.
 
-import {$, button, make, put} from './dom.js';
+import {$, button, keepFocus, make, put} from './dom.js';
 import {missing, took, whole} from './format.js';
 
 /** @typedef {import('./source.js').Answer} Answer */
@@ -100,7 +100,7 @@ export class Append {
         const again = ['Send it again', () => this.#send()];
         switch (status) {
             case 200:
-                this.#answer('good', `:${whole.format(index)} in ${took(micros)}`, 'On disk at a majority.');
+                this.#answer('good', `Appended as entry ${whole.format(index)} in ${took(micros)}.`, 'It is on disk on a majority of the nodes.');
                 break;
             case 409:
                 this.#answer('warn', 'Not appended.', `${whole.format(last)} has come between.`, [
@@ -135,7 +135,7 @@ export class Append {
         const length = new TextEncoder().encode(text).length;
         const found = hits.findLast(entry => entry.bytes === length); // others only contain it
         if (found) {
-            this.#answer('good', 'It is in the log:', `:${whole.format(found.index)}. Don’t send it again.`);
+            this.#answer('good', 'It is in the log:', `entry ${whole.format(found.index)}. Don’t send it again.`);
         } else if (isDone && trimmed) {
             const which = missing({first: before + 1, last: before + trimmed});
             this.#answer('warn', 'Still uncertain:', `${which} It may have been among them.`, [['Send it again', () => this.#send()]]);
@@ -156,6 +156,6 @@ export class Append {
     #answer(look, first, rest = '', actions = []) {
         $('answer').className = `answer ${look}`;
         $('answer').replaceChildren(...first ? [make('b', {}, first), ` ${rest}`] : []);
-        $('answer-buttons').replaceChildren(...actions.map(([label, action]) => button(label, action)));
+        keepFocus($('answer-buttons'), () => $('answer-buttons').replaceChildren(...actions.map(([label, action]) => button(label, action))), this.#message);
     }
 }

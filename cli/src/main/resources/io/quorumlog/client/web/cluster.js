@@ -8,8 +8,9 @@ export const isDead = member => !member.answers && member.problem === 'connectio
 
 export class Cluster {
     /** @param {ClusterEvent} event */
-    constructor({demo, members}) {
+    constructor({demo, needsKey, members}) {
         this.isDemo = demo;
+        this.needsKey = needsKey ?? false;
         this.members = members;
         this.answering = members.filter(m => m.answers);
         this.silent = members.filter(m => !m.answers);

@@ -47,6 +47,26 @@ export function arrange(parent, children) {
     });
 }
 
+/**
+ * Changes a group of buttons. If that hides or removes the one that has the focus, the focus stays in the group and does not
+ * fall back to the top of the page. It does not move to another button, which a second key press would trigger by mistake.
+ *
+ * @param {HTMLElement} group
+ * @param {() => void} change
+ * @param {HTMLElement} [fallback]
+ */
+export function keepFocus(group, change, fallback = group) {
+    const focused = document.activeElement;
+    const wasInside = group.contains(focused);
+    change();
+    if (wasInside && focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) {
+        if (fallback.tabIndex < 0) {
+            fallback.tabIndex = -1;
+        }
+        fallback.focus({preventScroll: true});
+    }
+}
+
 /** @typedef {Record<string, string | number | boolean>} Attributes */
 
 /**

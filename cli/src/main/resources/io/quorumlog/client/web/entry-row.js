@@ -54,6 +54,12 @@ export class EntryRow {
 
     /** Says which members have the entry on disk. @param {Member[]} members */
     hold(members) {
+        if (members.some(m => m.answers && m.first > this.entry.index)) {
+            this.#held = '';
+            this.#holders.title = '';
+            put(this.#holders, 'trimmed');
+            return;
+        }
         const holds = members.map(m => !m.answers ? 'unknown' : m.durable >= this.entry.index ? 'yes' : 'no');
         const key = holds.join();
         if (this.#held === key) {

@@ -1,6 +1,6 @@
 // The table of members, with what one can do to each. It is the ring's text alternative.
 
-import {$, arrange, button, draw, make, put} from './dom.js';
+import {$, arrange, button, draw, keepFocus, make, put} from './dom.js';
 import {duration, ms, whole} from './format.js';
 import {isDead, keyOf} from './cluster.js';
 
@@ -72,7 +72,7 @@ class MemberRow {
             lead: m.answers && cluster.leader !== undefined && m !== cluster.leader, pause: canStop, kill: canStop,
             resume: canStart && !isDead(m), restart: canStart && isDead(m),
         };
-        this.#buttons.forEach((node, verb) => node.hidden = !offered[verb]);
+        keepFocus(this.node, () => this.#buttons.forEach((node, verb) => node.hidden = !offered[verb]));
     }
 }
 
@@ -93,6 +93,7 @@ export class Members {
     show(cluster, figures) {
         const rows = new Map(cluster.members.map(m => [keyOf(m), this.#rows.get(keyOf(m)) ?? new MemberRow(m.id, verb => m.id !== null && this.act(m.id, verb))]));
         this.#rows = rows;
+        $('key-note').hidden = !cluster.needsKey;
         arrange($('members'), [...rows.values()].map(row => row.node));
         cluster.members.forEach(m => rows.get(keyOf(m))?.show(m, cluster, figures[String(m.id)] ?? {}));
     }

@@ -1,6 +1,6 @@
 // Under the ring: what has just happened, and what one can do about it.
 
-import {$, button, put} from './dom.js';
+import {$, button, keepFocus, put} from './dom.js';
 import {duration, took} from './format.js';
 import {isDead} from './cluster.js';
 
@@ -99,7 +99,8 @@ export class Story {
         const key = `${isNews} ${offers.map(offer => offer.label).join()}`;
         if (this.#offered !== key) {
             this.#offered = key;
-            $('story-buttons').replaceChildren(...offers.map(({label, action}, i) => button(label, action, i === 0 && isNews ? 'primary' : '')));
+            const buttons = offers.map(({label, action}, i) => button(label, action, i === 0 && isNews ? 'primary' : ''));
+            keepFocus($('story'), () => $('story-buttons').replaceChildren(...buttons));
         }
     }
 }

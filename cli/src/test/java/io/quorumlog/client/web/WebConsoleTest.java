@@ -345,6 +345,38 @@ class WebConsoleTest {
     }
 
     @Test
+    void pageDropsEntriesThatAreTrimmedAfterItReadThem() throws IOException {
+        node.log().addAll(List.of("a", "b", "c"));
+
+        try (Browser.Stream stream = browser().events()) {
+            stream.next("entries", data -> data.startsWith("{\"entries\":[{\"index\":1,"));
+            node.trim(3);
+            stream.next(
+                    "entries",
+                    data -> data.startsWith("{\"entries\":[{\"index\":3,")
+                            && data.contains("\"trimmed\":[{\"first\":1,\"last\":2}]"));
+            node.trim(4);
+            stream.next("entries", "{\"entries\":[],\"trimmed\":[{\"first\":1,\"last\":3}],\"more\":0}"::equals);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, [fd00::7]:6580", "200, [FD00:0:0:0:0:0:0:7]", "200, [fe80::1]:80", "421, [fd00::8]:6580"})
+    void ipv6AddressIsRecognizedInEveryNotation(int status, String host) throws IOException {
+        WebConsole.Settings settings = new WebConsole.Settings(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of("[fd00:0:0:0:0:0:0:7]", "fe80::1%eth0"),
+                List.of(node.address()),
+                Access.ANONYMOUS,
+                null);
+        try (WebConsole other = new WebConsole(settings, client)) {
+            assertEquals(
+                    status,
+                    new Browser(other.port()).with("Host", host).get("/").status());
+        }
+    }
+
+    @Test
     void pageForgetsTheEntriesOfAClusterThatWasSetUpAnew() throws IOException {
         node.ofCluster("a".repeat(32)).log().add("a");
 
