@@ -13,7 +13,7 @@ given_names() {
         while IFS= read -r name; do
             case $name in
                 QUORUMLOG_NODE_ID | QUORUMLOG_CLUSTER | QUORUMLOG_DATA_DIR) continue ;;
-                QUORUMLOG_USER | QUORUMLOG_PASS* | QUORUMLOG_TLS) continue ;;
+                QUORUMLOG_USER | QUORUMLOG_PASS* | QUORUMLOG_TLS | QUORUMLOG_SERVERS) continue ;;
             esac
             # The line may have been part of another setting's value. Then there is no variable of that name.
             eval "[ -z \"\${$name+set}\" ]" || printf '%s\n' "$name"

@@ -459,6 +459,17 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
+         * Logs in as the user {@code default}, as Redis clients do that have only a password. If a node refuses the
+         * password but serves this client anyway, anonymously or by its certificate, the client continues.
+         *
+         * @throws IllegalArgumentException if the password is null or empty.
+         */
+        public Builder password(String password) {
+            access = access.withPassword(password);
+            return this;
+        }
+
+        /**
          * Speaks TLS with nodes whose certificates are signed by one of these, and are for the hosts by which the client
          * calls the nodes. The file is read again when it changes, for connections that begin then.
          *
@@ -475,7 +486,7 @@ public final class QuorumLogClient implements AutoCloseable {
          * Java trusts.
          *
          * @param cert the certificate in PEM, behind it those that lead to its signer.
-         * @param key its key in PEM: PKCS#8, not encrypted.
+         * @param key its key in PEM, not encrypted.
          */
         public Builder tlsCertificate(Path cert, Path key) {
             tlsCert = cert;

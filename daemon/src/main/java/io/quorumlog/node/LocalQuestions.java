@@ -104,11 +104,13 @@ final class LocalQuestions implements AutoCloseable {
             socket = factory.createSocket(socket, socket.getInetAddress().getHostAddress(), port, true);
         }
         in = new DataInputStream(socket.getInputStream());
-        if (!isUser(environment)) {
+        final String password = environment.getOrDefault(PASSWORD, "");
+        if (password.isEmpty()) {
             return "";
         }
-        send("AUTH", environment.get(USER), environment.get(PASSWORD));
-        return receive();
+        send("AUTH", isUser(environment) ? environment.get(USER) : "default", password);
+        final String answer = receive();
+        return isUser(environment) ? answer : ""; // without a user, the node may serve this client anyway
     }
 
     private SSLContext context() throws SSLException {

@@ -22,8 +22,11 @@ final class UnreadVariables {
             + "|PORT_\\d+_(?:TCP|UDP|SCTP)[_=]|PORT=(?:tcp|udp|sctp)://|NAME=/|ENV_)");
 
     /** Of the text client and the scripts, which may share their environment with a node. */
-    private static final List<String> OF_CLIENTS =
-            List.of(LocalQuestions.USER, LocalQuestions.PASSWORD, Setting.VARIABLE_PREFIX + "TLS");
+    private static final List<String> OF_CLIENTS = List.of(
+            LocalQuestions.USER,
+            LocalQuestions.PASSWORD,
+            Setting.VARIABLE_PREFIX + "TLS",
+            Setting.VARIABLE_PREFIX + "SERVERS");
 
     private UnreadVariables() {}
 

@@ -73,7 +73,7 @@ public final class ClientMain {
     int run(String[] args) {
         Output output = new Output(out);
         try {
-            Options options = Options.parse(args);
+            Options options = Options.parse(args, environment);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
             WebCommand web = isWeb(words) ? WebCommand.parse(texts(words.subList(1, words.size()))) : null;
             AccessOptions access = access(options);
@@ -131,15 +131,12 @@ public final class ClientMain {
     }
 
     private static QuorumLogClient client(Options options, AccessOptions access) throws Options.Ends {
-        QuorumLogClient.Builder builder = QuorumLogClient.builder();
-        try {
-            builder.servers(options.servers());
-        } catch (IllegalArgumentException e) {
-            throw Options.wrong("--servers " + e.getMessage());
-        }
+        QuorumLogClient.Builder builder = QuorumLogClient.builder().servers(options.servers());
         try {
             if (access.user() != null) {
                 builder.user(access.user(), access.password());
+            } else if (access.password() != null) {
+                builder.password(access.password());
             }
             TlsFiles files = access.tlsFiles();
             if (files != null) {

@@ -3,9 +3,13 @@ package io.quorumlog.client.cli;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /** Standard error: whole lines in UTF-8; one that can't be written changes nothing. */
 final class ErrorLines {
+    /** An address with a password may come back in any message: as an unknown option, or as an unknown command. */
+    private static final Pattern PASSWORD = Pattern.compile("(?<=:)\\S+(?=@)|(?<=(?i:password|pwd)=)[^\\s']+");
+
     private final OutputStream err;
 
     ErrorLines(OutputStream err) {
@@ -13,7 +17,8 @@ final class ErrorLines {
     }
 
     void line(String message) {
-        String oneLine = message.replace('\n', ' ').replace('\r', ' ');
+        String oneLine =
+                PASSWORD.matcher(message.replace('\n', ' ').replace('\r', ' ')).replaceAll("***");
         try {
             err.write(("client: " + oneLine + "\n").getBytes(StandardCharsets.UTF_8));
             err.flush();

@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.internal.AccessOptions;
+import io.quorumlog.client.internal.ServerAddress;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ record Options(
     /** A letter that stands for a colon until help's lines are broken, so that no line ends within an address. */
     private static final char COLON = '\u02d0';
 
+    private static final String SERVERS_VARIABLE = "QUORUMLOG_SERVERS";
+
     private static final BigDecimal MOST_SECONDS = BigDecimal.valueOf(86_400);
 
     /** The arguments ask for no command, or are wrong: the text to print, and the exit status. */
@@ -55,7 +58,7 @@ record Options(
         }
     }
 
-    static Options parse(String[] args) throws Ends {
+    static Options parse(String[] args, Map<String, String> environment) throws Ends {
         CommandLine commandLine = new CommandLine(spec());
         commandLine.setStopAtPositional(true);
         commandLine.setExpandAtFiles(false); // a payload may begin with @
@@ -73,7 +76,7 @@ record Options(
             }
             List<String> words = parsed.matchedPositionalValue(0, List.<String>of());
             return new Options(
-                    parsed.matchedOptionValue("--servers", QuorumLogClient.DEFAULT_SERVERS),
+                    servers(parsed, environment),
                     parsed.hasMatchedOption("--timeout") ? seconds(parsed.matchedOptionValue("--timeout", "")) : null,
                     access(parsed),
                     parsed.matchedOptionValue("--retry-uncertain", false),
@@ -86,6 +89,18 @@ record Options(
         } catch (CommandLine.ParameterException e) {
             throw wrong(e.getMessage());
         }
+    }
+
+    private static String servers(CommandLine.ParseResult parsed, Map<String, String> environment) throws Ends {
+        String variable = environment.getOrDefault(SERVERS_VARIABLE, "");
+        String servers =
+                parsed.matchedOptionValue("--servers", variable.isEmpty() ? QuorumLogClient.DEFAULT_SERVERS : variable);
+        try {
+            ServerAddress.parseList(servers);
+        } catch (IllegalArgumentException e) {
+            throw wrong((parsed.hasMatchedOption("--servers") ? "--servers" : SERVERS_VARIABLE) + " " + e.getMessage());
+        }
+        return servers;
     }
 
     private static Map<String, String> access(CommandLine.ParseResult parsed) {
@@ -121,7 +136,7 @@ record Options(
                 .paramLabel("host:port,…")
                 .type(String.class)
                 .description("nodes to ask first, IPv6 in brackets; default "
-                        + QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON))
+                        + QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON) + " [" + SERVERS_VARIABLE + "]")
                 .build());
         spec.addOption(OptionSpec.builder("--timeout")
                 .paramLabel("S")

@@ -933,4 +933,65 @@ class ClientMainTest {
         assertTrue(errors().contains("the console is started from the shell: scripts/client web"), errors());
         assertEquals(List.of(), node.received());
     }
+
+    @Test
+    void serversComeFromTheEnvironmentUnlessTheOptionNamesThem() {
+        environment.put("QUORUMLOG_SERVERS", node.address());
+        assertEquals(0, main(InputStream.nullInputStream(), out).run(new String[] {"append", "a"}));
+
+        environment.put("QUORUMLOG_SERVERS", "no port");
+        assertEquals(2, main(InputStream.nullInputStream(), out).run(new String[] {"append", "b"}));
+        assertTrue(errors().startsWith("client: QUORUMLOG_SERVERS 'no port': "), errors());
+        assertEquals(0, command("append", "c"));
+
+        assertEquals(List.of("a", "c"), node.log());
+    }
+
+    @Test
+    void passwordWithoutAUserIsThatOfDefault() {
+        node.serveOnly("default", "secret");
+
+        environment.put("QUORUMLOG_PASSWORD", "secret");
+        assertEquals(0, command("append", "a"));
+
+        environment.put("QUORUMLOG_PASSWORD", "mistyped");
+        assertEquals(1, command("append", "b"));
+        assertTrue(errors().contains("WRONGPASS"), errors());
+    }
+
+    /** Version 0.2 ignored such a password, so scripts that use a certificate may have one in their environment. */
+    @Test
+    void passwordWithoutAUserDoesNotLockOutAClientThatIsServedAnyway() {
+        node.script((words, session) -> {
+            boolean isLogin = words.get(0).equals("AUTH");
+            if (isLogin) {
+                session.reply("-WRONGPASS invalid username-password pair or user is disabled.\r\n");
+            }
+            return isLogin;
+        });
+        environment.put("QUORUMLOG_PASSWORD", "of another program");
+
+        assertEquals(0, command("append", "a"));
+        assertTrue(node.received().contains("AUTH default of another program"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--servers redis://app:hunter2@localhost:6500 ping",
+                "--servers hunter2@localhost:6500 ping",
+                "--servers :hunter2,x@localhost:6500 ping",
+                "--servers localhost:6500,password=hunter2 ping",
+                "-u redis://:hunter2@localhost:6500 ping",
+                "--server=app:hunter2@localhost:6500 ping",
+                "--server=localhost:6500,password=hunter2 ping",
+                "--servers=localhost:6500:hunter2 ping",
+                "app:hunter2@localhost:6500 status",
+                "redis://:hunter2@localhost:6500"
+            })
+    void passwordInAnAddressIsNeverPrinted(String arguments) {
+        assertTrue(command(arguments.split(" ")) != 0);
+
+        assertFalse((output() + errors()).contains("hunter2"), errors());
+    }
 }

@@ -14,12 +14,15 @@ public final class Access {
 
     private static final Logger LOG = System.getLogger("io.quorumlog.client.QuorumLogClient");
 
-    private final byte[] login; // a request; or null
+    private final Login login; // or null
     private final SSLContext tls; // what the program has made; or null
     private final TlsContext tlsFiles; // or null
     private final boolean hasCertificate;
 
-    private Access(byte[] login, SSLContext tls, TlsContext tlsFiles, boolean hasCertificate) {
+    /** @param isOptional whether to continue if it is refused and the node serves the client anyway. */
+    record Login(byte[] request, boolean isOptional) {}
+
+    private Access(Login login, SSLContext tls, TlsContext tlsFiles, boolean hasCertificate) {
         this.login = login;
         this.tls = tls;
         this.tlsFiles = tlsFiles;
@@ -39,7 +42,12 @@ public final class Access {
             throw new IllegalArgumentException(
                     "the password of user '" + user + "' is " + (password == null ? "null" : "empty"));
         }
-        return new Access(Requests.of("AUTH", user, password), tls, tlsFiles, hasCertificate);
+        return new Access(new Login(Requests.of("AUTH", user, password), false), tls, tlsFiles, hasCertificate);
+    }
+
+    /** The same as the user {@code default}. The password may be meant for another program, so the login is optional. */
+    public Access withPassword(String password) {
+        return new Access(new Login(withUser("default", password).login.request, true), tls, tlsFiles, hasCertificate);
     }
 
     /** The same with TLS, set up by the program. */
@@ -62,7 +70,7 @@ public final class Access {
     }
 
     /** The request that makes the client known; null if there is none. */
-    byte[] login() {
+    Login login() {
         return login;
     }
 

@@ -24,11 +24,11 @@ public final class AccessOptions {
         TLS_CA("FILE", "speak TLS, and trust who is signed by these certificates (PEM)"),
         TLS("", "speak TLS, and trust whom Java trusts"),
         TLS_CERT("FILE", "be known by this certificate, in TLS"),
-        TLS_KEY("FILE", "its key: PKCS#8, not encrypted"),
+        TLS_KEY("FILE", "its key (PEM), not encrypted"),
         USER(
                 "NAME",
                 "who you are, for nodes that have users; the password comes from " + PASSWORD
-                        + ", or is asked for at the terminal");
+                        + ", or is asked for at the terminal; a password without a user is that of the user default");
 
         private final String valueName;
         private final String description;
@@ -95,10 +95,10 @@ public final class AccessOptions {
         TlsFiles files = hasFiles ? new TlsFiles(cert, key, ca) : null;
         boolean hasTls = YES.equals(tls);
         String user = value(Flag.USER, given, environment);
-        if (user == null) {
-            return new AccessOptions(files, hasTls, null, null);
-        }
         String password = environment.getOrDefault(PASSWORD, "");
+        if (user == null) {
+            return new AccessOptions(files, hasTls, null, password.isEmpty() ? null : password);
+        }
         if (password.isEmpty()) {
             password = askPassword.apply(user);
         }
@@ -138,6 +138,7 @@ public final class AccessOptions {
         return user;
     }
 
+    /** Null: there is none. Without a {@link #user}, it is the password of {@code default}. */
     public String password() {
         return password;
     }
@@ -148,7 +149,10 @@ public final class AccessOptions {
      * @throws IllegalArgumentException if a file can't be used; the message names it.
      */
     public Access access() {
-        Access access = user == null ? Access.ANONYMOUS : Access.ANONYMOUS.withUser(user, password);
+        Access access = Access.ANONYMOUS;
+        if (password != null) {
+            access = user == null ? access.withPassword(password) : access.withUser(user, password);
+        }
         if (tlsFiles == null) {
             return hasTls ? access.withTls(tls()) : access;
         }

@@ -48,14 +48,17 @@ public final class NodeConnection implements AutoCloseable {
     private final ReplyParser parser = new ReplyParser();
     private int parsed; // of in: what the parser took over
     private byte[] login; // to be sent in front of the first request; null: nothing is
+    private final boolean isLoginOptional;
     private boolean isLoginAnswered = true;
+    private Reply.Failure loginFailure; // of an optional login; null: there was none
     private long lastHeardNs = System.nanoTime();
     private Map<String, String> status = Map.of();
 
     private NodeConnection(
-            ServerAddress address, byte[] login, SocketChannel channel, Selector selector, SelectionKey key) {
+            ServerAddress address, Access.Login login, SocketChannel channel, Selector selector, SelectionKey key) {
         this.address = address;
-        this.login = login;
+        this.login = login == null ? null : login.request();
+        this.isLoginOptional = login != null && login.isOptional();
         this.channel = channel;
         this.stream = channel;
         this.selector = selector;
@@ -279,13 +282,21 @@ public final class NodeConnection implements AutoCloseable {
             checkLogin(reply);
             reply = parse();
         }
+        if (loginFailure != null
+                && reply instanceof Reply.Failure failure
+                && failure.text().startsWith("NOAUTH")) {
+            throw trouble(loginFailure);
+        }
         return reply;
     }
 
     /** A node of an older release does not know AUTH, and serves everybody. */
-    private static void checkLogin(Reply reply) throws IOException {
+    private void checkLogin(Reply reply) throws IOException {
         if (reply instanceof Reply.Failure failure && !isUnknownCommand(failure)) {
-            throw trouble(failure);
+            if (!isLoginOptional || !failure.text().startsWith("WRONGPASS")) {
+                throw trouble(failure);
+            }
+            loginFailure = failure;
         }
     }
 

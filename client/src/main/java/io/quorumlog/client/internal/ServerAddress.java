@@ -2,6 +2,7 @@ package io.quorumlog.client.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Where a node listens for clients: a name or an address, and a port. Printed as it is parsed, IPv6 in brackets, so
@@ -16,6 +17,7 @@ public record ServerAddress(String host, int port) {
      * @throws IllegalArgumentException that names the text and what is allowed.
      */
     public static ServerAddress parse(String text) {
+        refuseCredentials(text);
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
             throw refused(text);
@@ -37,11 +39,22 @@ public record ServerAddress(String host, int port) {
 
     /** Parses a list separated by commas; at least one. */
     public static List<ServerAddress> parseList(String text) {
+        refuseCredentials(text); // before the split, because a password may contain a comma
         List<ServerAddress> servers = new ArrayList<>();
         for (String server : text.split(",", -1)) {
             servers.add(parse(server.strip()));
         }
         return servers;
+    }
+
+    /** As in {@code redis://user:password@host} or {@code host,password=…}. The message repeats none of the text. */
+    private static void refuseCredentials(String text) {
+        if (text.indexOf('@') >= 0
+                || text.toLowerCase(Locale.ROOT).matches("(?s).*(pass|pwd|auth|secret)\\w*\\s*=.*")) {
+            throw new IllegalArgumentException(
+                    "(not shown): an address must be host:port, without a user or a password;"
+                            + " give those separately");
+        }
     }
 
     /** Whether the host is an IP address, which needs no lookup. */
@@ -66,6 +79,8 @@ public record ServerAddress(String host, int port) {
     }
 
     private static IllegalArgumentException refused(String text) {
-        return new IllegalArgumentException("'" + text + "': expected host:port or [IPv6]:port, port 1 to " + MAX_PORT);
+        // Whatever follows a port may be a password.
+        return new IllegalArgumentException("'" + text.replaceFirst("(?s)^([^:\\[]+:[0-9]+[:/?]).*[^0-9:].*", "$1***")
+                + "': expected host:port or [IPv6]:port, port 1 to " + MAX_PORT);
     }
 }
