@@ -21,3 +21,5 @@ type Cmd struct{}
 func (*Cmd) Int64() (int64, error) { return 0, nil }
 
 func (*Cmd) Slice() ([]any, error) { return nil, nil }
+
+func (*Cmd) Text() (string, error) { return "", nil }

@@ -15,11 +15,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -28,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * password.
  */
 @Tag("any-java")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GuardedLanguagesIT {
     private static final Map<String, String> ENVIRONMENT = Map.of("QUORUMLOG_PASSWORD", "password-of-app");
 
@@ -37,7 +42,7 @@ final class GuardedLanguagesIT {
         @Override
         public RespClient client(final int id) {
             final RespClient client = new RespClient("127.0.0.1", clientPort(id), context);
-            assertEquals("OK", client.call("AUTH", "app", "password-of-app"));
+            assertEquals("OK", client.call("AUTH", "test", "password-of-app"));
             return client;
         }
     };
@@ -50,13 +55,19 @@ final class GuardedLanguagesIT {
         certificates = TestCertificates.in(CLUSTER.directory().resolve("certificates"));
         context = new TlsFiles(null, null, certificates.ca()).context();
         final TestCertificates.Pair node = certificates.local("node");
-        final Path users = CLUSTER.directory().resolve("users");
-        Files.writeString(users, "app append " + Users.hash("password-of-app".getBytes(StandardCharsets.US_ASCII)));
+        final Path users = writeUsers("test", "app");
         CLUSTER.setting("tls-cert", node.cert())
                 .setting("tls-key", node.key())
                 .setting("tls-clients", "only")
                 .setting("users", users)
                 .startAll();
+    }
+
+    private static Path writeUsers(final String... names) throws IOException {
+        final String hash = Users.hash("password-of-app".getBytes(StandardCharsets.US_ASCII));
+        return Files.write(
+                CLUSTER.directory().resolve("users"),
+                Stream.of(names).map(name -> name + " append " + hash).toList());
     }
 
     private static Path directory(final String name) throws IOException {
@@ -89,6 +100,38 @@ final class GuardedLanguagesIT {
                     lines -> lines.stream()
                             .filter(line -> line.matches("read \\d+ hello"))
                             .anyMatch(line -> lines.contains(line.replace("read", "tail"))));
+        }
+    }
+
+    /** Runs last, because the other tests expect only their own entries. */
+    @Order(Integer.MAX_VALUE)
+    @ParameterizedTest
+    @EnumSource(names = {"IOREDIS", "NODE_REDIS"})
+    void appendsContinueWhenARemovedUserIsBack(final Library library) throws IOException {
+        library.assume();
+        try (RunningProgram load = library.startGuardedLoad(directory(library + "-removed"), CLUSTER, ENVIRONMENT)) {
+            load.awaitLines("append", lines -> LoadRecord.of(lines).acknowledged() > 0);
+            try {
+                writeUsers("test");
+                awaitAppIsKnown(false);
+            } finally {
+                writeUsers("test", "app");
+            }
+            final long before = LoadRecord.of(load.lines()).acknowledged();
+            awaitAppIsKnown(true);
+
+            load.awaitLines("further appends", lines -> LoadRecord.of(lines).acknowledged() > before + 10);
+        }
+    }
+
+    private static void awaitAppIsKnown(final boolean isKnown) {
+        for (int id = 1; id <= CLUSTER.size(); id++) {
+            final int node = id;
+            ProcessCluster.untilTrue("the users to change", () -> {
+                try (RespClient client = CLUSTER.client(node)) {
+                    return client.call("AUTH", "app", "password-of-app").equals("OK") == isKnown;
+                }
+            });
         }
     }
 

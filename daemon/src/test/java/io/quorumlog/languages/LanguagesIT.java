@@ -160,13 +160,8 @@ final class LanguagesIT {
 
     private static String position(final Path directory) {
         try {
-            // The CLI writes the cluster ID before the index, and term and timestamp on a second line.
-            return Files.readString(directory.resolve("position"))
-                    .lines()
-                    .findFirst()
-                    .orElse("")
-                    .strip()
-                    .replaceFirst("^[0-9a-f]+ ", "");
+            // The cluster ID comes first.
+            return Files.readString(directory.resolve("position")).split("\\s+")[1];
         } catch (final IOException notYet) {
             return "";
         }

@@ -91,9 +91,19 @@ enum Library {
 
     /** A program that connects as the page says, and then appends one entry after the other, each with a payload of its own. */
     String load(final ProcessCluster cluster) {
+        return load(program(cluster));
+    }
+
+    /** Starts the program of {@link #load}, connected as the page says for a guarded cluster. */
+    RunningProgram startGuardedLoad(
+            final Path directory, final ProcessCluster cluster, final Map<String, String> environment) {
+        return start(directory, load(LanguagesPage.guarded(heading, cluster)), environment, ownLibrary());
+    }
+
+    private String load(final String program) {
         final String name = "/languages/" + heading + ".txt";
         try (InputStream load = Library.class.getResourceAsStream(name)) {
-            return LanguagesPage.connecting(program(cluster))
+            return LanguagesPage.connecting(program)
                     + new String(load.readAllBytes(), StandardCharsets.UTF_8).replace("PAYLOAD-", payload(""));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);

@@ -2,18 +2,22 @@ package io.quorumlog.languages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
+import java.io.IOException;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What redis-py 8 and go-redis 9 send, and what they need to find in the replies: both read from their sources, for neither is
- * in a registry that the other tests use.
+ * What redis-py 8, go-redis 9, StackExchange.Redis and Spring Boot's health check send, and what they need to find in the
+ * replies, as read from their sources.
  */
 final class PlayedLibrariesIT {
     @RegisterExtension
@@ -91,6 +95,38 @@ final class PlayedLibrariesIT {
                             "+switch-master",
                             "quorumlog " + String.join(" ", address(leader)) + " " + String.join(" ", address(next))),
                     subscriber.receive());
+        }
+    }
+
+    /** It believes the last mode that it is told, and refuses a Sentinel that says standalone. */
+    @Test
+    void stackExchangeRedisTellsItsSentinelConnectionsFromTheOthers() {
+        try (RespClient sentinel = cluster.client(leader);
+                RespClient data = cluster.client(leader)) {
+            sentinel.call("HELLO", 3);
+            data.call("HELLO", 3);
+            assertEquals("OK", data.call("CLIENT", "SETNAME", "app"));
+
+            for (final RespClient client : List.of(sentinel, data)) {
+                client.call("SENTINEL", "MASTERS");
+                final String mode = client == sentinel ? "sentinel" : "standalone";
+                assertTrue(((String) client.call("INFO", "server")).endsWith("\r\nredis_mode:" + mode));
+                assertEquals(mode, ((Map<?, ?>) client.call("HELLO", 3)).get("mode"));
+            }
+        }
+    }
+
+    /** The blocking health check sends INFO, the reactive one INFO server. */
+    @Test
+    void springBootFindsTheVersionThatHelloReports() throws IOException {
+        try (RespClient client = cluster.client(follower)) {
+            final Object version = ((Map<?, ?>) client.call("HELLO", 3)).get("version");
+
+            for (final Object info : List.of(client.call("INFO"), client.call("INFO", "server"))) {
+                final Properties keys = new Properties();
+                keys.load(new StringReader((String) info));
+                assertEquals(version, keys.get("redis_version"));
+            }
         }
     }
 

@@ -75,7 +75,9 @@ final class TrimmedLogIT {
         final long last = CLUSTER.append("missed");
         final Path directory =
                 Files.createDirectories(CLUSTER.directory().resolve("programs").resolve(library.name()));
-        Files.writeString(directory.resolve("position"), Long.toString(last - 3));
+        Files.writeString(
+                directory.resolve("position"),
+                CLUSTER.status(CLUSTER.awaitLeader()).get("cluster_id") + " " + (last - 3));
         first = last + 1;
 
         // Ours goes to the addresses that it is given, if one of them leads; the others only ask there.
