@@ -2,9 +2,9 @@
 # http://localhost:6580, or at the port that CONSOLE_PORT names; `docker compose up node1 node2 node3` does without it.
 
 x-node: &node
+  # Each service has its own tag: Compose builds them in parallel, and builds of one tag can collide. They share all layers.
   build: .
-  image: quorumlog
-  # Its name is not ours in any registry.
+  # The names are not ours in any registry.
   pull_policy: build
   restart: unless-stopped
   stop_grace_period: 10s
@@ -16,6 +16,7 @@ x-environment: &environment
 services:
   node1:
     <<: *node
+    image: quorumlog
     environment:
       <<: *environment
       QUORUMLOG_NODE_ID: "1"
@@ -26,6 +27,7 @@ services:
 
   node2:
     <<: *node
+    image: quorumlog-node2
     environment:
       <<: *environment
       QUORUMLOG_NODE_ID: "2"
@@ -36,6 +38,7 @@ services:
 
   node3:
     <<: *node
+    image: quorumlog-node3
     environment:
       <<: *environment
       QUORUMLOG_NODE_ID: "3"

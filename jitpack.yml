@@ -1,3 +1,5 @@
-# JitPack builds a commit by `mvn install -DskipTests`.
 jdk:
   - openjdk17
+# JitPack's own Maven is too old for this build.
+install:
+  - ./mvnw -B install -DskipTests

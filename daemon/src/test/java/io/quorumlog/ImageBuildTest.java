@@ -54,4 +54,15 @@ class ImageBuildTest {
         assertTrue(build.contains("\nCOPY scripts/run-java daemon/src/main/docker/healthcheck programs/\n"
                 + "RUN chmod 755 programs/*\n"));
     }
+
+    /** Compose builds services in parallel, and two builds of one tag can fail with "already exists". */
+    @Test
+    void everyServiceBuildsATagOfItsOwn() throws IOException {
+        final List<String> tags = Files.readAllLines(ROOT.resolve("docker-compose.yml")).stream()
+                .filter(line -> line.startsWith("    image: "))
+                .distinct()
+                .toList();
+
+        assertEquals(4, tags.size(), tags::toString);
+    }
 }
