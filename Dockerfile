@@ -5,21 +5,21 @@ WORKDIR /build
 COPY pom.xml ./
 COPY .mvn .mvn
 COPY LICENSE LICENSE
-COPY licenses licenses
-COPY seeds/pom.xml seeds/
+COPY daemon/dist/licenses daemon/dist/licenses
 COPY codec/pom.xml codec/
-COPY tls/pom.xml tls/
-COPY fake-node/pom.xml fake-node/
+COPY codec/seeds/pom.xml codec/seeds/
+COPY codec/tls/pom.xml codec/tls/
 COPY client/pom.xml client/
-COPY cli/pom.xml cli/
-COPY processes/pom.xml processes/
+COPY client/cli/pom.xml client/cli/
+COPY client/fake-node/pom.xml client/fake-node/
+COPY client/junit/pom.xml client/junit/
+COPY client/processes/pom.xml client/processes/
 COPY daemon/pom.xml daemon/
-COPY test/pom.xml test/
+COPY daemon/dist/pom.xml daemon/dist/
 COPY bench/pom.xml bench/
-COPY dist/pom.xml dist/
 RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl daemon -am
 COPY codec/src/main codec/src/main
-COPY tls/src/main tls/src/main
+COPY codec/tls/src/main codec/tls/src/main
 COPY daemon/src/main daemon/src/main
 RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl daemon -am
 # What containers run as it is. A source archive may have been unpacked without file modes.
@@ -29,11 +29,11 @@ RUN chmod 755 programs/*
 # The web console is an image of its own: a node needs none of it.
 FROM build AS build-console
 COPY client/src/main client/src/main
-COPY cli/src/main cli/src/main
-RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl cli -am
+COPY client/cli/src/main client/cli/src/main
+RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl client/cli -am
 
 FROM eclipse-temurin:25-jre AS console
-COPY --from=build-console /build/programs/run-java /build/cli/target/quorumlog-client.jar /opt/quorumlog/
+COPY --from=build-console /build/programs/run-java /build/client/cli/target/quorumlog-client.jar /opt/quorumlog/
 USER 10001
 # Options of the client come first, then `web` and its own: docker-compose.yml has an example.
 ENTRYPOINT ["/opt/quorumlog/run-java", "java", \

@@ -2,4 +2,4 @@ jdk:
   - openjdk17
 # JitPack's own Maven is too old for this build.
 install:
-  - ./mvnw -B install -DskipTests
+  - ./mvnw -B install -Dmaven.test.skip=true

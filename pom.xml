@@ -6,7 +6,7 @@
 
   <groupId>io.quorumlog</groupId>
   <artifactId>quorumlog</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>quorumlog</name>
 
@@ -19,17 +19,17 @@
 
   <!-- The clients come before the daemon, whose tests use them. -->
   <modules>
-    <module>seeds</module>
+    <module>codec/seeds</module>
     <module>codec</module>
-    <module>tls</module>
-    <module>fake-node</module>
+    <module>codec/tls</module>
+    <module>client/fake-node</module>
     <module>client</module>
-    <module>cli</module>
-    <module>processes</module>
+    <module>client/cli</module>
+    <module>client/processes</module>
     <module>daemon</module>
-    <module>test</module>
+    <module>client/junit</module>
     <module>bench</module>
-    <module>dist</module>
+    <module>daemon/dist</module>
   </modules>
 
   <properties>
@@ -37,9 +37,14 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Left out by default, for they take long and some need root: real faults of disks, networks and machines. -->
-    <excludedGroups>bad-days</excludedGroups>
+    <!-- The tags that only -Pfull runs. faults: real faults of disks, networks and machines, some of which need root. -->
+    <excludedGroups>slow,faults</excludedGroups>
     <skipTests>false</skipTests>
+    <!-- More than two cores have, because most tests wait: for timeouts, elections, disks, processes that start. -->
+    <test.forks>3</test.forks>
+    <!-- With -Dtest or -Dit.test, the other modules have no test of that name. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- Libraries -->
     <agrona.version>2.6.1</agrona.version>
@@ -61,7 +66,7 @@
     <junit.version>6.1.3</junit.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <!-- The same as that of playwright-core in cli/src/web/package.json. -->
+    <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
     <playwright.version>1.64.0</playwright.version>
 
     <!-- Plugins. From 3.7 on, exec and Surefire want Maven 3.9, and 3.8 is what Debian has. -->
@@ -73,6 +78,7 @@
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <install-plugin.version>3.2.0</install-plugin.version>
+    <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <pitest.version>1.30.2</pitest.version>
@@ -458,12 +464,14 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${jvm.test.flags}</argLine>
-            <!-- The simulation alone takes a minute and a half of one core. -->
-            <forkCount>2</forkCount>
+            <argLine>${jvm.test.flags} -XX:+UseSerialGC</argLine>
+            <forkCount>${test.forks}</forkCount>
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <systemPropertyVariables>
+              <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
 
@@ -475,9 +483,9 @@
           <configuration>
             <!-- By itself it would run them in spite of -DskipTests. -->
             <skipITs>${skipTests}</skipITs>
-            <argLine>${jvm.test.flags}</argLine>
-            <!-- They mostly wait: for timeouts, elections, processes that start. -->
-            <forkCount>2</forkCount>
+            <!-- The optimizing compiler would only take processor time from the nodes. -->
+            <argLine>${jvm.test.flags} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <forkCount>${test.forks}</forkCount>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -485,7 +493,7 @@
               <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
               <quorumlog.version>${project.version}</quorumlog.version>
               <quorumlog.daemon.jar>${maven.multiModuleProjectDirectory}/daemon/target/quorumlog-daemon.jar</quorumlog.daemon.jar>
-              <quorumlog.client.jar>${maven.multiModuleProjectDirectory}/cli/target/quorumlog-client.jar</quorumlog.client.jar>
+              <quorumlog.client.jar>${maven.multiModuleProjectDirectory}/client/cli/target/quorumlog-client.jar</quorumlog.client.jar>
             </systemPropertyVariables>
           </configuration>
           <executions>
@@ -541,11 +549,11 @@
                   -->
                   <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                     <resource>META-INF/licenses/Apache-2.0.txt</resource>
-                    <file>${project.basedir}/../LICENSE</file>
+                    <file>${maven.multiModuleProjectDirectory}/LICENSE</file>
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                     <resource>META-INF/licenses/tls-channel.txt</resource>
-                    <file>${project.basedir}/../licenses/tls-channel.txt</file>
+                    <file>${maven.multiModuleProjectDirectory}/daemon/dist/licenses/tls-channel.txt</file>
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>META-INF/LICENSE</resource>
@@ -564,6 +572,36 @@
             </execution>
           </executions>
         </plugin>
+        <!-- Programs that were built against the last release must still compile and link. A module names its packages. -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>${japicmp-plugin.version}</version>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/b55e79c/api.jar</path>
+              </file>
+            </oldVersion>
+            <parameter>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <includeExclusively>true</includeExclusively>
+              <onlyModified>true</onlyModified>
+            </parameter>
+          </configuration>
+          <executions>
+            <execution>
+              <id>released-api</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
@@ -574,6 +612,27 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- mvn -B verify -Pfull: every test. -->
+      <id>full</id>
+      <properties>
+        <excludedGroups></excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Modules that hold only tests. A build of the product alone does not need them. -->
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <modules>
+        <module>daemon/simulation</module>
+        <module>daemon/system-tests</module>
+      </modules>
+    </profile>
     <profile>
       <!-- Lint categories that the compiler of JDK 17 does not know, and rejects even when excluded. -->
       <id>lint-jdk-21</id>

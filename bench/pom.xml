@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>quorumlog-bench</artifactId>
@@ -96,11 +96,11 @@
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/jopt-simple.txt</resource>
-                  <file>${project.basedir}/../licenses/jopt-simple.txt</file>
+                  <file>${maven.multiModuleProjectDirectory}/daemon/dist/licenses/jopt-simple.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/libffi.txt</resource>
-                  <file>${project.basedir}/../licenses/libffi.txt</file>
+                  <file>${maven.multiModuleProjectDirectory}/daemon/dist/licenses/libffi.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>org.openjdk.jmh.Main</mainClass>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>quorumlog-client</artifactId>
@@ -44,6 +44,18 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <includes>
+              <include>io.quorumlog.client</include>
+              <include>io.quorumlog.codec.resp</include>
+            </includes>
+          </parameter>
+        </configuration>
+      </plugin>
       <!-- Behind the jar itself, so that who only builds to run does not wait for them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>quorumlog-daemon</artifactId>
@@ -84,41 +84,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-apps</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-model-policy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.microsoft.playwright</groupId>
-      <artifactId>playwright</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.microsoft.playwright</groupId>
-      <artifactId>driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-client</artifactId>
       <scope>test</scope>
@@ -137,7 +102,7 @@
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/libffi.txt</resource>
-                  <file>${project.basedir}/../licenses/libffi.txt</file>
+                  <file>${maven.multiModuleProjectDirectory}/daemon/dist/licenses/libffi.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.quorumlog.node.NodeMain</mainClass>
@@ -178,99 +143,19 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The simulation uses the in-memory disk of the unit tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The libraries of the released programs in src/test/resources/old; not where the product alone is built. -->
-      <id>old-versions</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>!true</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>libraries-of-64285a0</id>
-                <phase>generate-test-resources</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/old/64285a0/lib</outputDirectory>
-                  <artifactItems>
-                    <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version></artifactItem>
-                    <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version><classifier>native</classifier></artifactItem>
-                    <artifactItem><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>1.5.0</version></artifactItem>
-                    <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-analytics</artifactId><version>2026.2</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-bytes</artifactId><version>2026.4</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-core</artifactId><version>2026.5</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-queue</artifactId><version>2026.4</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-threads</artifactId><version>2026.3</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>chronicle-wire</artifactId><version>2026.6</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>compiler</artifactId><version>2026.2</version></artifactItem>
-                    <artifactItem><groupId>net.openhft</groupId><artifactId>posix</artifactId><version>2026.2</version></artifactItem>
-                    <artifactItem><groupId>org.agrona</groupId><artifactId>agrona</artifactId><version>2.6.0</version></artifactItem>
-                    <artifactItem><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId><version>24.0.1</version></artifactItem>
-                    <artifactItem><groupId>org.jline</groupId><artifactId>jline</artifactId><version>4.5.0</version></artifactItem>
-                    <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
-                    <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-              <!-- scripts/old-version adds the next one here. -->
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- For scripts/torment, which builds the tests without running them, and then runs a class of theirs by itself. -->
-      <id>test-classpath</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>write-test-classpath</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <classpathScope>test</classpathScope>
-                  <executable>sh</executable>
-                  <arguments>
-                    <argument>-c</argument>
-                    <argument>printf '%s' "$1" >'${project.build.directory}/test-classpath'</argument>
-                    <argument>sh</argument>
-                    <classpath/>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -8,12 +8,14 @@ if [ -d "$root/lib" ]; then
     client_jar=$root/lib/quorumlog-client.jar
 else
     daemon_jar=$root/daemon/target/quorumlog-daemon.jar
-    client_jar=$root/cli/target/quorumlog-client.jar
+    client_jar=$root/client/cli/target/quorumlog-client.jar
 fi
 # shellcheck disable=SC2034 # Used by scripts/torment.
-test_classpath=$root/daemon/target/test-classpath
+test_classpath=$root/daemon/system-tests/target/test-classpath
 # shellcheck disable=SC2034
-test_classes=$root/daemon/target/test-classes
+simulation_classes=$root/daemon/simulation/target/test-classes
+# shellcheck disable=SC2034
+test_classes=$simulation_classes:$root/daemon/target/test-classes
 bench_jar=$root/bench/target/benchmarks.jar
 
 # Without this, what Java opens first would be its standard error: log lines would go into a file. Standard output is opened
@@ -107,8 +109,9 @@ use_utf8() {
 # Builds client and daemon, and bench if its jar is among these. Without the tests' classes, unless $build_tests says
 # otherwise.
 build_tests=-Dmaven.test.skip=true
+test_module=
 build() {
-    modules=cli,daemon
+    modules=client/cli,daemon${test_module:+,$test_module}
     for jar in "$@"; do
         [ "$jar" != "$bench_jar" ] || modules=$modules,bench
     done
@@ -134,7 +137,7 @@ is_stale() {
     built=$1
     shift
     [ -w "$root/daemon/target" ] && command -v mvn >/dev/null || return 1
-    [ -n "$(find "$root/pom.xml" "$root/codec/pom.xml" "$root/codec/src/main" "$root/tls/pom.xml" "$root/tls/src/main" "$@" -newer "$built" -type f 2>/dev/null |
+    [ -n "$(find "$root/pom.xml" "$root/codec/pom.xml" "$root/codec/src/main" "$root/codec/tls/pom.xml" "$root/codec/tls/src/main" "$@" -newer "$built" -type f 2>/dev/null |
         head -n 1)" ]
 }
 
@@ -166,13 +169,14 @@ build_if_missing_or_tell() {
     fi
 }
 
-# CLASS: builds if a program that is among the daemon's tests has not been built since a source of it changed.
+# CLASS: builds if a program of the simulation module has not been built since a source of it changed.
 build_test_program_if_stale() {
     build_tests=-DskipTests
-    main=$test_classes/$1.class
+    test_module=daemon/simulation
+    main=$simulation_classes/$1.class
     build_if_missing "$daemon_jar" "$main"
     # Who ran the tests has new classes of theirs, and an old jar.
-    if is_stale "$main" "$root/daemon/pom.xml" "$root/daemon/src" ||
+    if is_stale "$main" "$root/daemon/pom.xml" "$root/daemon/src" "$root/daemon/simulation/src" ||
         is_stale "$daemon_jar" "$root/daemon/pom.xml" "$root/daemon/src/main"; then
         build
         touch "$main"
@@ -182,8 +186,10 @@ build_test_program_if_stale() {
 # Builds if the torment, which is among the tests' classes, or what it torments has not been built since a source changed.
 build_torment_if_stale() {
     build_tests=-DskipTests
+    test_module=daemon/system-tests
     build_if_missing "$daemon_jar" "$client_jar" "$test_classpath"
-    if is_stale "$test_classpath" "$root/client/pom.xml" "$root/client/src/main" "$root/cli/pom.xml" "$root/cli/src/main" "$root/daemon/pom.xml" "$root/daemon/src"; then
+    if is_stale "$test_classpath" "$root/client/pom.xml" "$root/client/src/main" "$root/client/cli/pom.xml" "$root/client/cli/src/main" \
+        "$root/daemon/pom.xml" "$root/daemon/src" "$root/daemon/system-tests/src"; then
         build
     fi
 }

@@ -7,7 +7,8 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>quorumlog-cli</artifactId>
@@ -72,7 +73,7 @@
               <transformers combine.children="append">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/licenses/jline.txt</resource>
-                  <file>${project.basedir}/../licenses/jline.txt</file>
+                  <file>${maven.multiModuleProjectDirectory}/daemon/dist/licenses/jline.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.quorumlog.client.cli.ClientMain</mainClass>

@@ -7,7 +7,8 @@
   <parent>
     <groupId>io.quorumlog</groupId>
     <artifactId>quorumlog</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>quorumlog-test</artifactId>
@@ -50,7 +51,7 @@
   <build>
     <resources>
       <resource>
-        <directory>../daemon/target</directory>
+        <directory>../../daemon/target</directory>
         <includes>
           <include>quorumlog-daemon.jar</include>
         </includes>
@@ -58,6 +59,17 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <includes>
+              <include>io.quorumlog.test</include>
+            </includes>
+          </parameter>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

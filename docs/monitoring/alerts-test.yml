@@ -1,4 +1,4 @@
-# promtool test rules monitoring/alerts-test.yml
+# promtool test rules alerts-test.yml
 rule_files:
   - alerts.yml
 

@@ -9,44 +9,44 @@
   <baseDirectory>quorumlog-${project.version}</baseDirectory>
   <files>
     <file>
-      <source>${project.basedir}/../scripts/node</source>
+      <source>${project.basedir}/../../scripts/node</source>
       <outputDirectory>bin</outputDirectory>
       <destName>quorumlog-node</destName>
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../scripts/client</source>
+      <source>${project.basedir}/../../scripts/client</source>
       <outputDirectory>bin</outputDirectory>
       <destName>quorumlog-client</destName>
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../scripts/certificates</source>
+      <source>${project.basedir}/../../scripts/certificates</source>
       <outputDirectory>bin</outputDirectory>
       <destName>quorumlog-certificates</destName>
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../scripts/run-java</source>
+      <source>${project.basedir}/../../scripts/run-java</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../scripts/common.sh</source>
+      <source>${project.basedir}/../../scripts/common.sh</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../scripts/settings-file.sh</source>
+      <source>${project.basedir}/../../scripts/settings-file.sh</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../daemon/target/quorumlog-daemon.jar</source>
+      <source>${project.basedir}/../target/quorumlog-daemon.jar</source>
       <outputDirectory>lib</outputDirectory>
     </file>
     <file>
-      <source>${project.basedir}/../cli/target/quorumlog-client.jar</source>
+      <source>${project.basedir}/../../client/cli/target/quorumlog-client.jar</source>
       <outputDirectory>lib</outputDirectory>
     </file>
   </files>
@@ -60,7 +60,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${project.basedir}/../..</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>LICENSE</include>
@@ -68,8 +68,12 @@
         <include>SECURITY.md</include>
         <include>docs/*.md</include>
         <include>docs/kubernetes/*</include>
-        <include>monitoring/*</include>
+        <include>docs/monitoring/*</include>
       </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../../docs/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
     </fileSet>
   </fileSets>
 </assembly>

@@ -20,7 +20,8 @@ class ImageBuildTest {
     /** Maven wants every module's pom, also where it builds the node alone. */
     @Test
     void everyModulesPomReachesTheImagesBuild() throws IOException {
-        final List<String> modules = MODULE.matcher(Files.readString(ROOT.resolve("pom.xml")))
+        final List<String> modules = MODULE.matcher(
+                        Files.readString(ROOT.resolve("pom.xml")).split("<profiles>")[0])
                 .results()
                 .map((final MatchResult found) -> found.group(1))
                 .toList();
@@ -33,7 +34,11 @@ class ImageBuildTest {
                 modules.stream()
                         .filter(module -> !dockerfile.contains("COPY " + module + "/pom.xml " + module + "/\n"))
                         .toList());
-        assertTrue(let.containsAll(modules.stream().map(module -> "!" + module).toList()), let.toString());
+        assertTrue(
+                let.containsAll(modules.stream()
+                        .map(module -> "!" + module.split("/")[0])
+                        .toList()),
+                let.toString());
     }
 
     /**

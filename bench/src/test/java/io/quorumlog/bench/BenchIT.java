@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scripts/bench} as built: each benchmark really runs, if only for a moment, and leaves nothing behind. */
+@Tag("slow")
 final class BenchIT {
     private static final Path ROOT = Path.of(System.getProperty("quorumlog.root", ".."));
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -90,7 +91,7 @@ final class BenchIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void everyChangeOfLeaderIsMeasuredAgainAndAgain() {
         final String json = benchmark("election -wi 0 -i 2");
 
@@ -98,7 +99,7 @@ final class BenchIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void tailAndReadAreMeasured() {
         final String json = benchmark("read -wi 0 -i 1 -r 1 -p entries=20000");
 
@@ -106,7 +107,7 @@ final class BenchIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void theHotPathsMakeNoGarbage() {
         final String briefly = "micro -wi 6 -i 1 -w 200ms -r 500ms";
         final String parameters = " -p payloadBytes=128 -p bytes=160 -p memory=address -p entries=20000";
@@ -160,7 +161,7 @@ final class BenchIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void aWipedFollowerCatchesUpBesideALoad() {
         final Outcome outcome = run("catch-up", "--log-mb", "100", "--rate", "500");
 
@@ -171,7 +172,7 @@ final class BenchIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void ordinaryClientsAreMeasuredInRatios() {
         final Outcome outcome =
                 run("clients --redis none --rounds 1 --seconds 0.3 --rows 1,50,tails-0,tails-50".split(" "));

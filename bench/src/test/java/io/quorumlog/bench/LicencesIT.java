@@ -56,7 +56,7 @@ final class LicencesIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "cli/target/quorumlog-client.jar",
+                "client/cli/target/quorumlog-client.jar",
                 "daemon/target/quorumlog-daemon.jar",
                 "bench/target/benchmarks.jar"
             })

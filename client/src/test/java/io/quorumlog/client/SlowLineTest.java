@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A line that takes far longer for all there is to send than a call may take. */
 @Timeout(60)
+@Tag("slow")
 class SlowLineTest {
     private static final int BYTES_PER_S = 500_000;
     private static final int PAYLOAD_BYTES = 4_000;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * A start that reads the newest files only comes to what reading everything comes to, or does read everything; and what it
  * has not read, verification does.
  */
-@Tag("any-java")
+@Tag("slow")
 final class RecoveryFromIndexesTest {
     private static final int FILE_BYTES = 2 * 1024;
     private static final int FEWEST_READ = 2;

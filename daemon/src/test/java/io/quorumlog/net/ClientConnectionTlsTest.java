@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All that holds for a client's connection, over TLS. */
-@Tag("bad-days")
+@Tag("faults")
 final class ClientConnectionTlsTest extends ClientConnectionTest {
     @BeforeAll
     static void speakTls(@TempDir final Path directory) throws IOException {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All that holds for links between members, by TLS between nodes, and plain where a test's own socket speaks. */
-@Tag("bad-days")
+@Tag("faults")
 final class PeerLinksTlsTest extends PeerLinksTest {
     @BeforeAll
     static void speakTls(@TempDir final Path directory) throws IOException {

@@ -26,10 +26,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member of three comes up on damaged files: it keeps what is sound, loses no byte, and remembers that it lost entries. */
+@Tag("slow")
 class DamageRepairTest {
     private static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2, 3});
     /** Three files of 64 MiB. */

@@ -30,6 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * start, a look at the files ({@link LogSurvey}) and a repair must agree on that. {@code -Drecovery.flips=8} flips each
  * bit of a byte, {@code -Drecovery.flips=255} changes it to all that it can be.
  */
+@Tag("slow")
 class EveryDamageTest {
     private static final int[] MASKS = masks(Integer.getInteger("recovery.flips", 1));
 

@@ -21,11 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a start has not read is read while the node runs, at a measured pace; and what is wrong with it has consequences. */
+@Tag("slow")
 class ScrubTest {
     /** So that there are more files than a start reads. */
     private static final int MORE_ENTRIES = 80;

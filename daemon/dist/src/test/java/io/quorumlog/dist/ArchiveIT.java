@@ -52,7 +52,7 @@ final class ArchiveIT {
     @BeforeEach
     void unpack() throws Exception {
         final Path archive =
-                Path.of(System.getProperty("quorumlog.root"), "dist/target/quorumlog-" + VERSION + ".tar.gz");
+                Path.of(System.getProperty("quorumlog.root"), "daemon/dist/target/quorumlog-" + VERSION + ".tar.gz");
         assertEquals(
                 0,
                 run(List.of("tar", "-xzf", archive.toString(), "-C", directory.toString()), Map.of())

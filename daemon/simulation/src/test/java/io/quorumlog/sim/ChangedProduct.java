@@ -33,7 +33,7 @@ final class ChangedProduct extends ClassLoader {
     private final Map<String, ByteArrayOutputStream> changed = new HashMap<>();
 
     /**
-     * @param source its path below the module's {@code src/main/java}
+     * @param source its path below the daemon's {@code src/main/java}
      * @param text what is replaced; it stands there exactly once
      * @throws IllegalStateException if it does not, if there are no sources or no compiler, or if the change does not compile
      */
@@ -94,10 +94,10 @@ final class ChangedProduct extends ClassLoader {
                     .getCodeSource()
                     .getLocation()
                     .toURI();
-            final Path module = Path.of(testClasses).getParent().getParent();
+            final Path module = Path.of(testClasses).resolve("../../..").normalize();
             return Files.readString(module.resolve("src/main/java").resolve(source));
         } catch (final IOException | URISyntaxException e) {
-            throw new IllegalStateException("a defect is planted in a source, which must lie beside target: " + e, e);
+            throw new IllegalStateException("a defect is planted in a source, which must be in this clone: " + e, e);
         }
     }
 

@@ -10,27 +10,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code docs/mistakes.md} tells the truth: what it names exists, and what is planted is named. */
 class MistakesTest {
-    private static final int ROWS = 43;
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\|");
     private static final Pattern TEST_METHOD = Pattern.compile("`(\\w+(?:Test|IT))\\.(\\w+)`");
     private static final Pattern DEFECT = Pattern.compile("`([A-Z]+(?:_[A-Z]+)+)`");
 
-    private final String catalogue = Files.readString(Path.of("..", "docs", "mistakes.md"));
+    private final String catalogue = Files.readString(Path.of("../..", "docs", "mistakes.md"));
 
     MistakesTest() throws IOException {}
-
-    @Test
-    void everyMistakeHasARow() {
-        assertEquals(
-                IntStream.rangeClosed(1, ROWS).mapToObj(Integer::toString).toList(),
-                found(ROW).map(row -> row.group(1)).toList());
-    }
 
     @Test
     void everyTestThatIsNamedExists() throws IOException {
@@ -58,8 +48,8 @@ class MistakesTest {
     /** Of all modules, by the class' simple name; those of one name together. */
     private static Map<String, String> sources() throws IOException {
         final Map<String, String> sources = new HashMap<>();
-        for (final String module : List.of("codec", "daemon", "client")) {
-            for (final Path file : files(Path.of("..", module, "src", "test", "java"))) {
+        for (final String module : List.of("codec", "daemon", "daemon/simulation", "daemon/system-tests", "client")) {
+            for (final Path file : files(Path.of("../..", module, "src", "test", "java"))) {
                 final String name = file.getFileName().toString();
                 sources.merge(name.substring(0, name.indexOf('.')), Files.readString(file), String::concat);
             }

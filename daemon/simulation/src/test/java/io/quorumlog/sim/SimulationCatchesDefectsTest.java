@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation is tested by mistakes: each that is known must be found within so many seeds. */
-@Tag("any-java")
+@Tag("slow")
 class SimulationCatchesDefectsTest {
     private static final String LEADER = "io/quorumlog/raft/Leader.java";
 

@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorumlog.spec.Specification;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,9 +13,10 @@ import org.junit.jupiter.api.Test;
  * Holds every action of every member in simulated runs against the specification, which was written from the thesis.
  * {@code -Dspec.seeds=N} says over how many seeds, {@code -Dsim.from=S} from which on.
  */
-@Tag("any-java")
+@Tag("slow")
 class SimulationObeysSpecificationTest {
     private static final long DEFAULT_SEEDS = 50;
+    private static final long MIN_ACTIONS_PER_SEED = 100;
     private static final Set<Integer> ALL = IntStream.rangeClosed(1, 9).boxed().collect(Collectors.toSet());
 
     @Test
@@ -30,5 +33,6 @@ class SimulationObeysSpecificationTest {
         }
 
         System.out.println("specification: " + count + " seeds from " + from + ", " + lines + " actions");
+        assertTrue(lines >= MIN_ACTIONS_PER_SEED * count, "only " + lines + " actions were checked");
     }
 }

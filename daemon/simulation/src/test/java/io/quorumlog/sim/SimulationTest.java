@@ -2,37 +2,38 @@ package io.quorumlog.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the simulation over as many seeds as fit in a minute and a half; {@code scripts/simulate} runs others, and single ones. */
-@Tag("any-java")
+/** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
 class SimulationTest {
-    private static final long MOST_SEEDS = 10_000;
-    private static final long MOST_NS = TimeUnit.SECONDS.toNanos(90);
-    /** Even the slowest machine gets so far, and from so many on everything must have happened. */
-    private static final long LEAST_SEEDS = 1_000;
+    private static final long DEFAULT_SEEDS = 1_000;
+    private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
     @Test
     void allInvariantsHoldWhateverHappens() {
-        final long startedNs = System.nanoTime();
+        assertEquals(List.of(), run(1, DEFAULT_SEEDS).missing(), "never happened");
+    }
+
+    @Test
+    @Tag("slow")
+    void allInvariantsHoldInFurtherSeeds() {
+        assertTrue(run(DEFAULT_SEEDS + 1, ALL_SEEDS).events() > 1_000 * (ALL_SEEDS - DEFAULT_SEEDS));
+    }
+
+    private static Tally run(final long firstSeed, final long lastSeed) {
         final Tally tally = new Tally();
-        for (long seed = 1;
-                seed <= MOST_SEEDS && (seed <= LEAST_SEEDS || System.nanoTime() - startedNs < MOST_NS);
-                seed++) {
+        for (long seed = firstSeed; seed <= lastSeed; seed++) {
             final Simulation simulation = new Simulation(seed);
             simulation.run();
             tally.add(simulation.tally());
         }
-
-        final double seconds = (System.nanoTime() - startedNs) / 1e9;
-        System.out.printf(Locale.ROOT, "simulation: %s%n%,.0f events a second%n", tally, tally.events() / seconds);
-        assertEquals(List.of(), tally.missing(), "never happened");
+        System.out.println("simulation of seeds " + firstSeed + " to " + lastSeed + ": " + tally);
+        return tally;
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * member had made it, and the rule that it breaks must be the one that is named. What only follows from the other rules (election
  * safety, log matching and the like) is in {@code HistoryTest}, and what is rare in {@code BeginLogTest}.
  */
-@Tag("any-java")
+@Tag("slow")
 class SpecificationCatchesDefectsTest {
     private static final int SEEDS = 60;
     private static final int LINES_A_SEED = 6_000;

@@ -30,11 +30,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a person does on the console's page. All tests share a cluster of three, which each of them leaves whole. */
+@Tag("slow")
 final class ConsolePageIT {
     private static final Path PICTURES = Path.of("target/console");
     private static final Path JUDGE = Chromium.PACKAGES.resolve("axe-core/axe.min.js");

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public record Image(List<String> entryPoint, Map<String, String> environment) {
     private static final Path DOCKERFILE =
-            Path.of(System.getProperty("quorumlog.root", "..")).resolve("Dockerfile");
+            Path.of(System.getProperty("quorumlog.root", "../..")).resolve("Dockerfile");
     private static final Pattern QUOTED = Pattern.compile("\"([^\"]*)\"");
     private static final Pattern SETTING = Pattern.compile("(\\w+)=(\\S+)");
 

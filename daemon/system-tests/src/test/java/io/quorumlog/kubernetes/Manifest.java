@@ -24,7 +24,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /** {@code docs/kubernetes/quorumlog.yaml}, in the classes made from Kubernetes' own API. */
 public final class Manifest {
     public static final Path FILE =
-            Path.of(System.getProperty("quorumlog.root", "..")).resolve("docs/kubernetes/quorumlog.yaml");
+            Path.of(System.getProperty("quorumlog.root", "../..")).resolve("docs/kubernetes/quorumlog.yaml");
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of(
             "v1/Service", Service.class,

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The consumers of {@code docs/languages.md} are safe to copy: they survive kills and any payload, and notice another cluster. */
-@Tag("any-java")
+@Tag("slow")
 final class ConsumerCrashIT {
     private static final int KILLS = 2;
     private static final int SAVES_PER_RUN = 20;

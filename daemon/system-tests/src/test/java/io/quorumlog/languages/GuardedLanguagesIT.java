@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The programs on the page, with the lines that it adds for a guarded cluster, against nodes that take nothing but TLS and a
  * password.
  */
-@Tag("any-java")
+@Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GuardedLanguagesIT {
     private static final Map<String, String> ENVIRONMENT = Map.of("QUORUMLOG_PASSWORD", "password-of-app");

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +42,7 @@ final class LanguagesIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void appendsReadsTailsAndGoesOnWhereItStood(final Library library) throws IOException {
         library.assume();
         final Path directory = directory(library.name());
@@ -99,6 +101,7 @@ final class LanguagesIT {
     }
 
     @Test
+    @Tag("slow")
     void redisCliAndNetcatFindTheLeaderAndAppend() throws IOException {
         for (final String tool : List.of("redis-cli", "nc")) {
             assumeTrue(RunningProgram.succeeds("sh", "-c", "command -v " + tool), tool + " is not installed");
@@ -121,6 +124,7 @@ final class LanguagesIT {
 
     /** The library is no package of Maven, npm or conda-forge; what it sends is tried in {@link PlayedLibrariesIT}. */
     @Test
+    @Tag("slow")
     void goProgramIsFormattedAndCompiles() throws IOException {
         final String go = Library.installed("conda/bin/go").toString();
         assumeTrue(RunningProgram.succeeds(go, "version"), "go is not installed");

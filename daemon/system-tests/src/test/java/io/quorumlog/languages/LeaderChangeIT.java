@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each library, connected as the page says, goes on by itself when the leader changes; no entry that it was told of is missing,
  * and none is there twice. The figures that are printed are for the page's reader, and nothing is asked of them here.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class LeaderChangeIT {
     private static final int MANY = 300;
 

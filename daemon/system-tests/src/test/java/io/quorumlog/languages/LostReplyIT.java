@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * With the options on the page, a library does not repeat an append by itself when the connection breaks before the reply: the
  * call fails, and the entry is in the log once.
  */
+@Tag("slow")
 final class LostReplyIT {
     private static final int MANY = 20;
     /** Another address of this machine, at which clients are told to find the nodes; there the proxies listen. */

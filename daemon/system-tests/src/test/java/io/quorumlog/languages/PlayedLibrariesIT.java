@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What redis-py 8, go-redis 9, StackExchange.Redis and Spring Boot's health check send, and what they need to find in the
  * replies, as read from their sources.
  */
+@Tag("slow")
 final class PlayedLibrariesIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

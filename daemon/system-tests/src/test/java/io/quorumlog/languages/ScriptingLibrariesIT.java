@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Debian's libraries for Ruby, PHP and Perl, connected as {@code docs/languages.md} says, follow a leadership transfer. */
-@Tag("any-java")
+@Tag("slow")
 final class ScriptingLibrariesIT {
     /** In the page's order. Each loop prints the index of every append that succeeds. */
     enum Language {

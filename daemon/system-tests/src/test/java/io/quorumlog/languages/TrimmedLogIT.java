@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each program on the page says how many entries it has missed when those at its place are trimmed, and goes on behind them.
  * Proxies play that in front of a cluster that has its whole log.
  */
+@Tag("slow")
 final class TrimmedLogIT {
     /** Another address of this machine, at which clients are told to find the nodes; there the proxies listen. */
     private static final String PROXY_HOST = "127.0.0.2";

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members of which some are reached by IPv4 and others by IPv6; one listens on all addresses. */
+@Tag("slow")
 final class AddressesIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3) {

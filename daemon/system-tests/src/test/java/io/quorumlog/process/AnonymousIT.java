@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node without users on a machine of its own, which others reach. */
+@Tag("slow")
 final class AnonymousIT {
     private static final RespClient.Failure DENIED = new RespClient.Failure(
             "DENIED this node serves only its own machine, because neither users nor tls-ca is set; set one of them, or"

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member whose disk was wiped counts for nothing until it is up to date; its addresses are no part of what it is. */
+@Tag("slow")
 final class BlankMemberIT {
     private static final String IS_BLANK = "blank=yes reason";
     private static final String IS_BLANK_NO_MORE = "blank=no";

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scripts/certificates}, in a clone at a place whose name holds whatever a name may hold. */
-@Tag("any-java")
+@Tag("slow")
 @Timeout(120)
 final class CertificatesIT {
     @TempDir

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Somebody changes {@code election-timeout-ms} on one member after the other, and nobody appends meanwhile. */
+@Tag("slow")
 class ChangedTimeoutIT {
     private static final int LONG_MS = 4_000;
     /** Ten election timeouts of the members that are not changed yet. */

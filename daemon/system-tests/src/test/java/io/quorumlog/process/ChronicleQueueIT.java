@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The program on {@code docs/chronicle-queue.md}, run by the command below it, on a copy of a log. */
+@Tag("slow")
 final class ChronicleQueueIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The wall clock of a running node jumps: it stamps entries, and elects nobody; a leader's by less than what the others
  * would contradict ({@link WrongClockIT}).
  */
-@Tag("bad-days")
+@Tag("faults")
 final class ClockJumpIT {
     private static final int JUMPING = 1;
     private static final int OTHER = 2;

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * connected with refuses its copy: nothing that was acknowledged is lost, nobody who leads is deposed, the logs of the others
  * don't fill up with it, and the copy says what is the matter.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class CloneIT {
     /** It dials all others, so that its copy, wherever that is, reaches them. */
     private static final int COPIED = 1;

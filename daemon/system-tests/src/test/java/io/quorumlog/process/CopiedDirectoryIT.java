@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members whose directories were replaced by older copies have forgotten what they promised since. */
+@Tag("slow")
 final class CopiedDirectoryIT {
     private static final String IS_COPY = "WARN blank=yes reason=\"data-dir is a copy";
     private static final String IS_BLANK_NO_MORE = "blank=no";
@@ -60,7 +61,7 @@ final class CopiedDirectoryIT {
 
     /** Also under another device number and at another place, as after a reboot. */
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void diskThatIsMountedElsewhereIsNoCopy() throws IOException {
         final TestDisk disk = cluster.mountDisk(1, TestDisk.Kind.EXT4, DISK_MIB);
         cluster.startAll();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ final class CrashIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"fsync", "page-cache"})
+    @Tag("slow")
     void killingAnyNodeUnderLoadLosesNothing(final String durability) {
         cluster.setting("durability", durability);
         cluster.startAll();
@@ -57,6 +59,7 @@ final class CrashIT {
     }
 
     @Test
+    @Tag("slow")
     void aPausedLeaderIsReplacedAndComesBackAsFollower() {
         final int leader = cluster.startAll();
         cluster.append("before");
@@ -75,6 +78,7 @@ final class CrashIT {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatIsKilledAgainAndAgainWhileItStartsNeedsNoHelp() {
         cluster.startAll();
         final long index = cluster.append("before");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader vanishes without a word for its clients too: none clings to it, and none repeats what may have happened. */
-@Tag("bad-days")
+@Tag("faults")
 final class CutOffClientIT {
     private static final int TIMEOUT_S = 5;
     private static final int PIPELINED = 200;

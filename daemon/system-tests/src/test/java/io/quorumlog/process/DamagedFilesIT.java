@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member comes up on files that are not what it wrote, while the others go on. */
-@Tag("bad-days")
+@Tag("faults")
 final class DamagedFilesIT {
     private static final int PAGE_BYTES = 4096;
     private static final int MORE_THAN_A_START_READS_MIB = 420;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A member that is away costs the others next to nothing, however it is away, and is in the quorum again soon after its
  * return. Member 3 is the one, for it is dialed by all others.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class DeadPeerIT {
     private static final int AWAY = 3;
     private static final int OTHERS = 2;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Storms of connections take the descriptors that are for clients, and no others. */
-@Tag("bad-days")
+@Tag("faults")
 final class DescriptorsIT {
     private static final int DESCRIPTORS = 200;
     private static final int STORM = 400;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks that are slow, hang, or fail, under running nodes. */
 @SuppressWarnings("try") // Faults last as long as their block.
-@Tag("bad-days")
+@Tag("faults")
 final class DiskFaultIT {
     private static final int ELECTION_TIMEOUT_MS = 600;
 

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The members' EVENTS together tell an election. */
+@Tag("slow")
 final class EventsIT {
     private List<MemberEvent> events;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * another way is. The others go on, and it comes back when the disk is well.
  */
 @SuppressWarnings("try") // Faults last as long as their block.
-@Tag("bad-days")
+@Tag("faults")
 final class FailingCallsIT {
     /** More than a file holds: space is reserved, the next file made and begun, the old one cut. */
     private static final int FILE_MIB = 80;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * What a node does to the machine around it, as the kernel sees it: it writes in its data directory and connects to its
  * cluster's members, and that is all. (The log library can report to its maker; that must stay off.)
  */
-@Tag("bad-days")
+@Tag("faults")
 final class FootprintIT {
     private static final String CALLS =
             "connect,sendto,open,openat,creat,mkdir,mkdirat,rename,renameat,renameat2,link,linkat,"
@@ -38,7 +38,7 @@ final class FootprintIT {
     private static final String NO_FILES = "/dev/(null|tty)|/proc/self/.*";
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).withProductionFlags();
 
     @Test
     void aNodeWritesInItsDataDirectoryAndConnectsToMembersOnly() throws Exception {

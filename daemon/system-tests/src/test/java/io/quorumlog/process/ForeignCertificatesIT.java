@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ final class ForeignCertificatesIT {
     }
 
     @Test
+    @Tag("slow")
     void renewalForServersOnlyIsRefusedAndAStartSaysTheSame() throws IOException {
         start();
         final String refusal = "tls-cert=" + directory.resolve("tls.crt") + ": lacks the extended key usage clientAuth";
@@ -117,6 +119,7 @@ final class ForeignCertificatesIT {
     }
 
     @Test
+    @Tag("slow")
     void anyServerNameIsServedAndForgesNoLine() {
         cluster.setting("anonymous", "any");
         start();
@@ -132,6 +135,7 @@ final class ForeignCertificatesIT {
     }
 
     @Test
+    @Tag("slow")
     void tlsHelloAtAPlaintextPortIsClosedAndLogged() {
         cluster.setting("tls-clients", "off").setting("anonymous", "any");
         start();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node with another cluster's data is told to be this cluster's member. */
-@Tag("bad-days")
+@Tag("faults")
 final class ForeignNodeIT {
     private static final int FOREIGN = 3;
     private static final Duration STAY = Duration.ofSeconds(5);

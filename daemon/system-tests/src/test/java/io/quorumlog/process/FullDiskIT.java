@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Disks without room. What Chronicle's stores to a mapped file do where the disk has none left would be a signal and
  * the JVM's error file; a node must never come to that, and must give way to those that have room.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class FullDiskIT {
     private static final int DISK_MIB = 320;
     private static final int CLIENTS = 2;

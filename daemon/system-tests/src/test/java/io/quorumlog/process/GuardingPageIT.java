@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on {@code docs/guarding.md}, pasted into a shell in a clone. Only ports differ. */
-@Tag("any-java")
+@Tag("slow")
 @Timeout(300)
 final class GuardingPageIT {
     private static final String AS_CLIENT =

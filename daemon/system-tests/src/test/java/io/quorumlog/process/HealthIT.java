@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * found out in time. One that recovers a long log is healthy, too.
  */
 @SuppressWarnings("try") // Faults last as long as their block.
-@Tag("bad-days")
+@Tag("faults")
 final class HealthIT {
     private static final String HEALTH_CHECK = "daemon/src/main/docker/healthcheck";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Hundreds of clients that send all they can and read nothing, or wait for ever: the node lives, and serves the others. */
-@Tag("bad-days")
+@Tag("faults")
 final class HostileClientsIT {
     private static final int MEBIBYTE = 1024 * 1024;
     private static final int ECHOING = 300;
@@ -35,7 +35,7 @@ final class HostileClientsIT {
     private static final long PRESSURE_NS = TimeUnit.SECONDS.toNanos(3);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(1);
+    final ProcessCluster cluster = new ProcessCluster(1).withProductionFlags();
 
     /** Clients of one thread that write the same bytes again and again, as far as they are taken, and never read. */
     private static final class Crowd implements AutoCloseable {

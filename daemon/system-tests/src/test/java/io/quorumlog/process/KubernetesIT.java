@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The example for Kubernetes, run as it stands. */
-@Tag("bad-days")
+@Tag("faults")
 final class KubernetesIT {
     @RegisterExtension
     final PodCluster cluster = new PodCluster();

@@ -10,10 +10,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The HAProxy configuration of {@code docs/load-balancer.md}, in front of nodes that advertise other ports than they listen on. */
+@Tag("slow")
 final class LoadBalancerIT {
     private static final int FIRST_ADVERTISED_PORT = 16500;
 

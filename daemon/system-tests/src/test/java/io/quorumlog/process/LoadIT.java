@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Load that hurts: memory stays bounded, nobody is starved, no leader changes, and everything is back to normal afterwards. The
  * election timeout is longer than usual, for these tests share few cores; what they would find blocks for longer than that.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class LoadIT {
     private static final int ELECTION_TIMEOUT_MS = 2_000;
     private static final int MEBIBYTE = 1024 * 1024;
@@ -41,7 +41,8 @@ final class LoadIT {
     private static final long GROWTH_BOUND_KIB = 150L * 1024;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
+    final ProcessCluster cluster =
+            new ProcessCluster(3).withProductionFlags().setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
 
     /** Clients that each append one payload after the other to the leader, which must take them all. */
     private final class Load implements AutoCloseable {

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What programs that rotate logs do to a node, and its terminal's end, which sends one of the same signals. */
+@Tag("slow")
 final class LogRotationIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);

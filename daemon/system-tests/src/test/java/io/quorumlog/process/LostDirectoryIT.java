@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Somebody moves or deletes the data of nodes that run. What they acknowledged afterwards would be found by nobody. */
+@Tag("slow")
 final class LostDirectoryIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

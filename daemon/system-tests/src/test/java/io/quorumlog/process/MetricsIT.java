@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A real Prometheus server watches three nodes, with the alerts, the board and the configuration that operators are given. */
+@Tag("slow")
 final class MetricsIT {
     private static final String JOB = "quorumlog";
     private static final double MIB = 1 << 20;

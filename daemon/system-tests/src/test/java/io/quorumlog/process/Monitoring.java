@@ -19,7 +19,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /** What operators are given: the alerts, the board, and the pages about them. */
 final class Monitoring {
     static final Path DIRECTORY =
-            Version.ROOT.resolve("monitoring").toAbsolutePath().normalize();
+            Version.ROOT.resolve("docs/monitoring").toAbsolutePath().normalize();
 
     private static final Path DOCS = Version.ROOT.resolve("docs");
     private static final Pattern METRIC =

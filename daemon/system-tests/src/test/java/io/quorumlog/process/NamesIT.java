@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members that are called by names: a name that is not there yet is waited for, and one that moves is followed. */
-@Tag("bad-days")
+@Tag("faults")
 final class NamesIT {
     /** Two seconds are what is promised; the rest is for machines on which the nodes wait for a core. */
     private static final Duration MAX_SEARCH = Duration.ofSeconds(5);

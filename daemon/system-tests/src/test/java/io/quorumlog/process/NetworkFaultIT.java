@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Three nodes on machines whose links are cut: whatever is cut, a majority that can talk serves, nobody is deposed without
  * need, and all are one cluster again when the cut has healed.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class NetworkFaultIT {
     private static final Duration SETTLED = Duration.ofSeconds(3);
     private static final Duration REST = Duration.ofSeconds(3);

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Five nodes of which none, or only some, can talk to all others: wherever a majority can talk to one, there is service. */
-@Tag("bad-days")
+@Tag("faults")
 final class NetworkOfFiveIT {
     private static final int SIZE = 5;
     private static final Duration SETTLED = Duration.ofSeconds(4);

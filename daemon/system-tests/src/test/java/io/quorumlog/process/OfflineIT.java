@@ -17,10 +17,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A look at the data of a node that has died: what it holds, or in which words its start would refuse; never a change. */
+@Tag("slow")
 final class OfflineIT {
     private static final int SIGTERM_STATUS = 143;
     /** Entries of 300 bytes, of which a pipe holds only some lines. */

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Data directories that released nodes have left, see {@code scripts/old-version}. Today's program says of them what the
  * released one said, which is written down beside them, and today's nodes go on with all that is in them.
  */
+@Tag("slow")
 final class OldDataIT {
     private static final String PROMPT = "$ scripts/node ";
     /** A start reads no more of a log that is sound. */

@@ -11,10 +11,12 @@ import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.UncertainException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A program that was given the address of one member. */
+@Tag("slow")
 final class OneAddressIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 

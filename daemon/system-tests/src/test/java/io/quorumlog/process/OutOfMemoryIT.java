@@ -8,10 +8,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node without memory must not live on as one that accepts and never answers. */
+@Tag("slow")
 final class OutOfMemoryIT {
     private static final int MAX_CONNECTIONS = 8_000;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The power fails under a node's disk: what was not flushed is gone, and what was acknowledged must not be. */
-@Tag("bad-days")
+@Tag("faults")
 final class PowerLossIT {
     private static final int DISK_MIB = 320;
     private static final int ROUNDS = 3;

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Five nodes, of which two majorities have only one member in common, and that one loses its power in between. */
-@Tag("bad-days")
+@Tag("faults")
 final class PowerLossOfFiveIT {
     private static final int COMMON = 3;
     private static final List<Integer> FIRST_SLEEPERS = List.of(1, 2);

@@ -18,7 +18,8 @@ final class PreloadedLibrary {
     static Map<String, String> build(final String name, final Path directory) {
         assumeTrue(Commands.run("cc", "--version") == 0, "there is no C compiler (package gcc)");
         final String library = directory.resolve(name + ".so").toString();
-        final Path source = Version.ROOT.resolve("daemon/src/test/c").resolve(name + ".c");
+        final Path source =
+                Version.ROOT.resolve("daemon/system-tests/src/test/c").resolve(name + ".c");
         Commands.check("cc", "-Wall", "-Werror", "-shared", "-fPIC", "-o", library, source.toString(), "-ldl");
         return Map.of("LD_PRELOAD", library);
     }

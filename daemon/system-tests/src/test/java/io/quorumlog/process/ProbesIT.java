@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * restart; ready is who hears a leader.
  */
 @SuppressWarnings("try") // Faults last as long as their block.
+@Tag("slow")
 final class ProbesIT {
     /** What probes wait for an answer, if nothing else is said. */
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
@@ -129,7 +130,7 @@ final class ProbesIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void anEventLoopThatStandsStillIsReported() throws Exception {
         SystemCallFaults.assumePossible();
         startAll();
@@ -145,7 +146,7 @@ final class ProbesIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void aNodeWhoseDiskHangsIsLiveAndReadyByItsLeader() throws Exception {
         SystemCallFaults.assumePossible();
         final int leader = startAll();
@@ -168,7 +169,7 @@ final class ProbesIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void aNodeThatReadsItsLogIsLiveAndNotReady() throws Exception {
         SystemCallFaults.assumePossible();
         final int victim = cluster.follower(startAll());

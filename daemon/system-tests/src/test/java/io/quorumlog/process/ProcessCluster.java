@@ -43,6 +43,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     private final Map<Integer, TestDisk> disks = new TreeMap<>();
     private final Map<Integer, TestClock> clocks = new TreeMap<>();
     private final Map<Integer, Version> versions = new TreeMap<>();
+    private boolean hasProductionFlags;
     private Path directory;
     private int[] peerPorts;
     private int[] clientPorts;
@@ -50,6 +51,12 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     /** @param size number of members, 1 to 9 */
     public ProcessCluster(final int size) {
         this.size = size;
+    }
+
+    /** For tests of load, memory or cryptography: the nodes run with exactly the JVM flags of {@code scripts/node}. */
+    public ProcessCluster withProductionFlags() {
+        hasProductionFlags = true;
+        return this;
     }
 
     /** Gives all nodes started from now on a setting. */
@@ -151,7 +158,12 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
 
     /** A node's process to be, without what is {@linkplain #prefix put before} its command. */
     ProcessBuilder builder(final int id) {
-        return versions.getOrDefault(id, Version.TODAY).node(output(id), arguments(id));
+        final ProcessBuilder builder = versions.getOrDefault(id, Version.TODAY).node(output(id), arguments(id));
+        if (!hasProductionFlags) {
+            // In a node that lives for seconds, the optimizing compiler takes more processor time than it saves.
+            builder.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        }
+        return builder;
     }
 
     private NodeProcess start(final int id, final ProcessBuilder builder) {

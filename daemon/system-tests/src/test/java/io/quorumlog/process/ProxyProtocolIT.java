@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A load balancer that puts the PROXY protocol's header in front of what a client sends. */
+@Tag("slow")
 final class ProxyProtocolIT {
     private static final String TEXT = "PROXY TCP4 192.0.2.1 192.0.2.2 1111 6500\r\n";
 

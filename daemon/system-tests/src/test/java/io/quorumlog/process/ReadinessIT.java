@@ -10,10 +10,12 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A rolling restart relies on readiness to know when it may stop the next member. */
+@Tag("slow")
 final class ReadinessIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data directory of a running node is replaced by a link to a copy. Later appends would not be in that copy. */
+@Tag("slow")
 final class ReplacedDirectoryIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);

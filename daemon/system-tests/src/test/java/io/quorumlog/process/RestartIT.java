@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that are restarted one after the other, or again and again, disturb neither the others nor their clients. */
-@Tag("bad-days")
+@Tag("faults")
 final class RestartIT {
     private static final int ROUNDS = 3;
     private static final int CLIENTS = 4;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A log that is to leave room on its disk never fills it, however much is appended. With {@code -Dretention.fills=20} it is
  * tried for longer.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class RetentionIT {
     private static final int DISK_MIB = 320;
     /** How often what is appended would fill the disks. */

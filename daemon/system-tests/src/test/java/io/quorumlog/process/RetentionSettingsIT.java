@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Retention deletes what all members agree to delete, says so, and takes effect. */
+@Tag("slow")
 final class RetentionSettingsIT {
     private static final String LIMIT = Long.toString(128L << 20);
     private static final Map<String, String> LIMITED = Map.of("QUORUMLOG_RETAIN_BYTES", LIMIT);
@@ -126,7 +127,7 @@ final class RetentionSettingsIT {
     }
 
     @Test
-    @Tag("bad-days")
+    @Tag("faults")
     void clusterOnFullDisksStartsAndTrimsOnceRetentionIsSet() {
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.EXT4, 320));
         cluster.startAll();

@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dash", "busybox sh", "bash --posix"})
+    @Tag("slow")
     void everyShellWillDo(final String shell) {
         final List<String> prefix = List.of(shell.split(" "));
         assumeTrue(isInstalled(prefix.get(0)), prefix.get(0) + " is not installed");
@@ -134,6 +136,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dash", "busybox sh", "bash --posix"})
+    @Tag("slow")
     void aNodeThatIsStartedAgainGetsTheSettingsThatItHad(final String shell) throws IOException {
         final List<String> prefix = List.of(shell.split(" "));
         assumeTrue(isInstalled(prefix.get(0)), prefix.get(0) + " is not installed");
@@ -190,6 +193,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aClusterOfWhichNoSettingsAreKnownIsStartedWithWhatThereIsAndDamagedOnesAreOneLine() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final Path settings = clone.resolve("data/settings-1");
@@ -206,6 +210,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aClusterWithUsersIsAskedByOneOfThemWhosePasswordIsNotKept() throws IOException {
         final Path users = clone.resolve("users");
         Files.writeString(users, "ops admin " + Users.hash("secret".getBytes(StandardCharsets.UTF_8)) + "\n");
@@ -236,6 +241,7 @@ final class ScriptsIT {
 
     /** The certificates are for other names than 127.0.0.1, and were given at the first start alone. */
     @Test
+    @Tag("slow")
     void aClusterInTlsIsAskedWithItsNodesOwnCertificates() {
         final TestCertificates signer = TestCertificates.in(clone.resolve("certificates"));
         final TestCertificates.Pair node = signer.make("node", "node", 1, "subjectAltName=DNS:localhost");
@@ -274,6 +280,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aSymbolicLinkAJavaHomeWithABlankAndNoHomeAreFine() throws IOException {
         final Path link = Files.createSymbolicLink(
                 directory.resolve("link"),
@@ -292,6 +299,7 @@ final class ScriptsIT {
 
     /** In UTF-16 a library's generated classes had no names; the clone's path holds an umlaut. */
     @Test
+    @Tag("slow")
     void noCharsetThatJavaIsGivenAndNoHomeThatCannotBeWrittenToIsAHindrance() {
         environment.put("JAVA_OPTS", "-Dfile.encoding=UTF-16");
         environment.put("LC_ALL", "C");
@@ -307,6 +315,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aNodeIsTheProcessThatTheScriptBeganAndEndsWithStatusZero() throws Exception {
         final Path output = directory.resolve("output");
         final ProcessBuilder builder = Version.TODAY.node(
@@ -328,13 +337,14 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void anotherClonesPortsAreFoundTaken() {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final Path first = clone;
         final Path second = directory.resolve("second");
         copy(first.resolve("scripts"), second.resolve("scripts"));
         copy(first.resolve("daemon"), second.resolve("daemon"));
-        copy(first.resolve("cli"), second.resolve("cli"));
+        copy(first.resolve("client"), second.resolve("client"));
         clone = second;
 
         final Outcome refused = run(List.of("cluster", "start", "1"));
@@ -347,6 +357,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aPidFileThatNamesSomeoneElsesProcessIsNotBelieved() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         assertEquals(0, run(List.of("cluster", "kill", "1")).status);
@@ -362,6 +373,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatEndsAtOnceIsReportedWithItsOwnWords() {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         assertEquals(0, run(List.of("cluster", "stop")).status);
@@ -376,8 +388,11 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void theSimulationRunsAsItWasBuilt() {
-        copy(Version.ROOT.resolve("daemon/target/test-classes"), clone.resolve("daemon/target/test-classes"));
+        for (final String classes : List.of("daemon/target/test-classes", "daemon/simulation/target/test-classes")) {
+            copy(Version.ROOT.resolve(classes), clone.resolve(classes));
+        }
 
         final Outcome ran = run(List.of("simulate", "--seeds", "2"));
         assertEquals(0, ran.status, ran.output);
@@ -390,6 +405,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aWrongSettingIsOneLineAndNothingIsWrittenDown() {
         environment.put("QUORUMLOG_IDLE", "never");
 
@@ -403,6 +419,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"7000 7000", "7000 7002", "7002 7000", "0 7000", "7000 65528", "x 7000", "07 7000"})
+    @Tag("slow")
     void portsThatCannotBeAreOneLineAndNothingIsWrittenDown(final String ports) {
         environment.put("CLIENT_PORT", ports.split(" ")[0]);
         environment.put("PEER_PORT", ports.split(" ")[1]);
@@ -416,6 +433,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void otherPortsAreRefusedWhileANodeRunsAndTakenWhenNoneDoes() {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final String before = environment.get("CLIENT_PORT");
@@ -439,6 +457,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"data", "data/mine"})
+    @Tag("slow")
     void whatANodeStartedOtherwiseUsesIsNotWiped(final String place) {
         final Path output = directory.resolve("output");
         directory(clone.resolve("data"));
@@ -468,6 +487,7 @@ final class ScriptsIT {
 
     /** The mistake: a wipe deleted the links, and left all data where they led. */
     @Test
+    @Tag("slow")
     void whereLinksLeadTheClusterIsWipedAndNothingElse() throws IOException {
         final Path disk = Files.createDirectories(directory.resolve("large disk/mine"));
         final Path other = Files.createDirectory(directory.resolve("other"));
@@ -502,6 +522,7 @@ final class ScriptsIT {
 
     /** The mistake: 15 s, and then the advice to use what can't work either. */
     @Test
+    @Tag("slow")
     void anotherUserIsToldAtOnceWhoseNodesTheyAre() throws IOException {
         assumeTrue(isInstalled("setpriv") && "root".equals(System.getProperty("user.name")), "needs two users");
         final List<String> byAnother = List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups");
@@ -519,6 +540,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aNodeWhosePidFileWasLostIsFound() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final String pid = field(1, "pid");
@@ -538,6 +560,7 @@ final class ScriptsIT {
 
     /** The node is paused, because it would soon stop by itself. */
     @Test
+    @Tag("slow")
     void aNodeWhoseCloneWasMovedOrWhoseDataWasDeletedIsFoundAndStopped() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final long pid = Long.parseLong(field(1, "pid"));
@@ -564,6 +587,7 @@ final class ScriptsIT {
 
     /** The mistake: `flock LOCK scripts/cluster start` held the lock until the nodes were stopped. */
     @Test
+    @Tag("slow")
     void aNodeKeepsNothingThatTheCallerHolds() throws IOException {
         final Path lock = elsewhere.resolve("lock");
         final Outcome started =
@@ -584,6 +608,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void sourcesThatAreNewerThanTheBuildAreToldWhereNothingIsBuilt() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final Path source = clone.resolve("daemon/src/main/New.java");
@@ -609,6 +634,7 @@ final class ScriptsIT {
                 "-XX:InitialCodeCacheSize=32m -XX:MaxRAMPercentage=50",
                 "-Dtitle=\"a b\" '-Dauthor=c  d'"
             })
+    @Tag("slow")
     void optionsThatWereSetForAnotherProgramAreTaken(final String options) {
         for (final String variable : List.of("JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")) {
             environment.put(variable, options);
@@ -623,6 +649,7 @@ final class ScriptsIT {
 
     /** Java takes what comes last, and in JDK_JAVA_OPTIONS and JAVA_TOOL_OPTIONS that would be ours. */
     @Test
+    @Tag("slow")
     void whatOthersSayAboutJavaWinsAndTheRestStaysAsItIs() throws IOException {
         environment.put("JAVA_HOME", fakeJava("17").toString());
         environment.put("JAVA_OPTS", "-Dtitle=\"a b\"'  c' -Dlone=it's -Dall=*");
@@ -644,6 +671,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aProcessThatOnlyNamesANodesDirectoryIsNotTheNode() throws IOException {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         assertEquals(0, run(List.of("cluster", "stop")).status);
@@ -667,6 +695,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "nodes=three", "nodes=3\nclient_port=\npeer_port=5500"})
+    @Tag("slow")
     void aDamagedListOfTheClusterIsOneLine(final String content) throws IOException {
         directory(clone.resolve("data"));
         Files.writeString(clone.resolve("data/cluster"), content);
@@ -682,6 +711,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aCloseMaskAndAnyWorkingDirectoryAreFine() {
         elsewhere = Path.of("/");
 
@@ -694,6 +724,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void aBuiltCloneThatCannotBeWrittenToServesTheClientAndAClusterWhoseDataLiesElsewhere() throws IOException {
         final List<String> readOnly = List.of(
                 "unshare",
@@ -721,6 +752,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"cluster start", "client last", "node --help"})
+    @Tag("slow")
     void aCloneWhereJavaWouldSplitThePathIsOneLine(final String command) throws IOException {
         Files.createDirectory(directory.resolve("a:b"));
         clone = Files.move(clone, directory.resolve("a:b/c"));
@@ -734,6 +766,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {">&-", ">/dev/full", "<&- >&-", "<&- >&- 2>&-"})
+    @Tag("slow")
     void whatCannotBeWrittenOutIsAFailure(final String redirection) {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final String server = "127.0.0.1:" + environment.get("CLIENT_PORT");
@@ -750,6 +783,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"nosuch", "start 0", "start ten", "start 10", "start 1 2", "kill", "stop now", "wipe --no"})
+    @Tag("slow")
     void aWrongCommandIsOneLineAndStatusTwo(final String command) {
         final Outcome outcome = run(List.of(("cluster " + command).split(" ")));
 
@@ -759,6 +793,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"check-trace", "check-trace --nosuch", "bench nosuch", "torment nosuch"})
+    @Tag("slow")
     void aWrongArgumentIsOneLineThatSaysWhereMoreIsAndStatusTwo(final String command) {
         final Outcome outcome = run(List.of(command.split(" ")));
 
@@ -781,6 +816,7 @@ final class ScriptsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"bench load", "check-trace x", "client", "cluster start", "node", "simulate", "torment"})
+    @Tag("slow")
     void aJavaHomeWithoutJavaIsOneLine(final String command) {
         environment.put("JAVA_HOME", "/nowhere");
 
@@ -792,6 +828,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void theContainerCheckSaysThatThereIsNoEngine() throws IOException {
         assumeTrue(isInstalled("bash"), "bash is not installed");
         environment.put("DOCKER_HOST", "unix://" + directory.resolve("nothing"));
@@ -811,6 +848,7 @@ final class ScriptsIT {
     }
 
     @Test
+    @Tag("slow")
     void theComposeFileIsWellFormed() {
         assumeTrue(isInstalled("docker-compose"), "docker-compose is not installed");
         final String file = Version.ROOT.resolve("docker-compose.yml").toString();
@@ -822,6 +860,7 @@ final class ScriptsIT {
 
     /** What the script gives to nodes here and the image to those in containers is tuned, and explained, in one place. */
     @Test
+    @Tag("slow")
     void theImageGivesJavaTheOptionsThatTheScriptDoes() throws IOException {
         final String dockerfile = Files.readString(Version.ROOT.resolve("Dockerfile"));
         final Matcher base =

@@ -11,10 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a Redis library meets when the leader changes, over plain connections. */
+@Tag("slow")
 final class SentinelIT {
     private static final int CROWD = 20_000;
 

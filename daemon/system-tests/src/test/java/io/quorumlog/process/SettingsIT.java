@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a wrong setting costs: one line, status 2, nothing on disk. All tables of values are in the settings' unit tests. */
+@Tag("slow")
 final class SettingsIT {
     private static final String RIGHT = "--node-id 1 --cluster 1=127.0.0.1:5500:6500 --data-dir DIR ";
 

@@ -7,10 +7,12 @@ import io.quorumlog.processes.NodeProcess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Data on a folder that another machine shares, whose file system does less than one of this machine. */
+@Tag("slow")
 final class SharedFolderIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);

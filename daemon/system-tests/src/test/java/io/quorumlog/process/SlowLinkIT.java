@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Links that carry little, or late, or not everything: nobody takes them for dead. */
-@Tag("bad-days")
+@Tag("faults")
 final class SlowLinkIT {
     private static final int MBITS = 8;
     private static final int ENTRY_BYTES = 64 * 1024;

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes on a system whose C library has less than Linux', such as a Mac's. */
+@Tag("slow")
 final class SmallLibraryIT {
     private static final int LARGE_ENTRIES = 150;
     /** Of a node with Linux' own library some 90 MiB are resident, with this one 150. */

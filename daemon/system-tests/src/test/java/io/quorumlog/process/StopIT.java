@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** SIGTERM ends a node with status 0, whatever state it and the others are in; and stderr can't hold it up. */
+@Tag("slow")
 final class StopIT {
     /** A hard state's record, and what stands between it and the one before. */
     private static final int MARK_BYTES = 64;

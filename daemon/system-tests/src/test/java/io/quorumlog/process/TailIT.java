@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A TAIL that is begun again behind its last entry whenever it breaks, while leaders die and files roll. */
-@Tag("bad-days")
+@Tag("faults")
 final class TailIT {
     private static final String PADDING = "/" + "x".repeat(64 * 1024);
     /** Enough for each node to begin a third file. */

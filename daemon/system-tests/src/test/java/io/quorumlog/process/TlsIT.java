@@ -62,7 +62,7 @@ import redis.clients.jedis.Jedis;
  * Programs that nobody here wrote, and strangers, at the ports of nodes that speak TLS and know their users. All tests share a
  * cluster, whose client port takes plain connections as well.
  */
-@Tag("bad-days")
+@Tag("faults")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TlsIT {
     private static final String PASSWORD = "password-of-app";
@@ -113,7 +113,8 @@ final class TlsIT {
                         "test admin " + hash("password-of-test"),
                         "app append " + hash(PASSWORD),
                         "ops append certificate"));
-        CLUSTER.setting("tls-cert", node.cert())
+        CLUSTER.withProductionFlags()
+                .setting("tls-cert", node.cert())
                 .setting("tls-key", node.key())
                 .setting("tls-ca", certificates.ca())
                 .setting("tls-clients", "both")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A cluster of the released program becomes one that speaks nothing but TLS, a member at a time, while clients append. Then
  * its certificates are renewed, and its leader is killed.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class TlsRollingIT {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final int ENOUGH = 100;

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What real processes do, as they tell it by {@code --trace}, is held against the specification. */
+@Tag("slow")
 final class TraceIT {
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

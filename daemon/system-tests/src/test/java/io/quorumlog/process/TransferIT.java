@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leadership is offered to one who can't take it: that is said soon, appends go on, and it does not happen later. */
-@Tag("bad-days")
+@Tag("faults")
 final class TransferIT {
     private static final int MAX_PAUSE_MS = 2_000;
     private static final int UNKNOWN = 9;

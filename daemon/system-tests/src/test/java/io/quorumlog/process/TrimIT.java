@@ -11,10 +11,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Files go under clients that read them, under a member that sleeps, and under SIGKILL. */
+@Tag("slow")
 final class TrimIT {
     /** What a file takes, and a little more. */
     private static final int FILE_MIB = 66;

@@ -3,10 +3,12 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A member whose {@code max-entry-bytes} is smaller than the leader's: both say what is wrong, and what would mend it. */
+@Tag("slow")
 final class UnequalSizesIT {
     private static final int LARGE_BYTES = 3_000_000;
     private static final long LINE_INTERVAL_NS = 30_000_000_000L;

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,9 +44,61 @@ final class UpgradeIT {
         return Version.released();
     }
 
-    @ParameterizedTest
-    @MethodSource("released")
-    void releasedAndTodaysProgramsWorkTogether(final Version released) throws IOException {
+    /** A rolling upgrade and downgrade under load, at level 2 with a trimmed log and each version's clients. */
+    @Test
+    void secondReleaseAndTodaysWorkTogether() throws IOException {
+        final Version released = Version.released("b55e79c");
+        final Path classes = Files.createDirectory(cluster.directory().resolve("classes"));
+        released.compile(EveryCallOf64285a0.class, classes);
+        ALL.forEach(id -> cluster.giveVersion(id, released));
+        cluster.startAll();
+        final int first = useWhileTheLeaderDies(Version.TODAY, classes);
+        start(first, released);
+        final long kept = trimAllButTheLastEntry();
+
+        final AppendLoad load = new AppendLoad(cluster, 1);
+        try (load) {
+            replace(first, Version.TODAY);
+            assertOffersAsMuch(first, cluster.follower(first));
+            leadInTurn();
+            replaceWiped(first % 3 + 1, released, first);
+            ALL.stream().filter(id -> id != first).forEach(id -> replace(id, Version.TODAY));
+            leadInTurn();
+            replace(first, released);
+            leadInTurn();
+            replace(first, Version.TODAY);
+        }
+
+        final List<RespClient.Entry> log = cluster.awaitEqualLogs(kept);
+        load.check(log.stream()
+                .filter(entry -> entry.payload().startsWith("client-"))
+                .toList());
+        appended.keySet().removeIf(index -> index < kept);
+        log.forEach(entry -> appended.remove(entry.index(), entry.payload()));
+        assertEquals(Map.of(), appended, "lost");
+        ALL.forEach(id -> assertEquals(
+                List.of(2L, kept), List.of(cluster.figure(id, "level"), cluster.figure(id, "first_index"))));
+        assertEquals(
+                new Outcome(0, kept + "\tup to here\n"),
+                run(released, "client", "--servers", cluster.servers(), "read", "0", "count", "1"));
+    }
+
+    /** The first index that is left. */
+    private long trimAllButTheLastEntry() {
+        final long first;
+        try (RespClient client = cluster.client(cluster.awaitLeader())) {
+            first = (Long) client.call("LAST");
+            assertEquals(first, client.call("TRIM", first));
+        }
+        ALL.forEach(
+                id -> ProcessCluster.untilTrue("it to be trimmed", () -> cluster.figure(id, "first_index") == first));
+        return first;
+    }
+
+    @Test
+    @Tag("slow")
+    void firstReleaseAndTodaysWorkTogether() throws IOException {
+        final Version released = Version.released("64285a0");
         final Path classes = Files.createDirectory(cluster.directory().resolve("classes"));
         released.compile(EveryCallOf64285a0.class, classes);
         ALL.forEach(id -> cluster.giveVersion(id, released));
@@ -141,13 +195,8 @@ final class UpgradeIT {
 
     /** A released client makes 1 of the 0, which once meant the same, and says what is wrong. */
     private void tailOfATrimmedLog(final Version released) {
-        final long first;
-        try (RespClient client = cluster.client(cluster.awaitLeader())) {
-            first = (Long) client.call("LAST");
-            assertEquals(first, client.call("TRIM", first));
-        }
-        ALL.forEach(
-                id -> ProcessCluster.untilTrue("it to be trimmed", () -> cluster.figure(id, "first_index") == first));
+        final long first = trimAllButTheLastEntry();
+
         final Outcome tail = run(released, "client", "--servers", cluster.servers(), "tail", "0");
         assertEquals(new Outcome(1, "client: TRIMMED " + first + " entries below " + first + " are trimmed\n"), tail);
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -30,6 +31,7 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /** Members that share a file of users, and programs that log in as these. */
+@Tag("slow")
 final class UsersIT {
     private static final RespClient.Failure NOAUTH = new RespClient.Failure("NOAUTH Authentication required.");
     private static final String WRONGPASS = "WRONGPASS invalid username-password pair or user is disabled.";

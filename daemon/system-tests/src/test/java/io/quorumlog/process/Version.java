@@ -30,16 +30,16 @@ import javax.tools.ToolProvider;
  */
 public final class Version {
     /** The repository. */
-    public static final Path ROOT = Path.of(System.getProperty("quorumlog.root", ".."));
+    public static final Path ROOT = Path.of(System.getProperty("quorumlog.root", "../.."));
 
     /** What the build has just made. */
     public static final Version TODAY = new Version("today", ROOT, todaysLibrary());
 
     /** A directory for each released version. */
-    private static final Path RELEASES = ROOT.resolve("daemon/src/test/resources/old");
+    private static final Path RELEASES = ROOT.resolve("daemon/system-tests/src/test/resources/old");
 
     /** Where the build puts the libraries of the released versions, and this class their programs. */
-    private static final Path UNPACKED = ROOT.resolve("daemon/target/old");
+    private static final Path UNPACKED = ROOT.resolve("daemon/system-tests/target/old");
 
     private final String name;
     private final Path root;
@@ -70,7 +70,7 @@ public final class Version {
 
     /** Copies today's scripts and the jars that they start into a directory, which then is like a clone that was built. */
     public static void copyToday(final Path clone) throws IOException {
-        for (final String part : List.of("scripts", "daemon/target", "cli/target")) {
+        for (final String part : List.of("scripts", "daemon/target", "client/cli/target")) {
             Files.createDirectories(clone.resolve(part));
         }
         try (Stream<Path> scripts = Files.list(ROOT.resolve("scripts"))) {
@@ -78,7 +78,8 @@ public final class Version {
                 Files.copy(script, clone.resolve("scripts").resolve(script.getFileName()));
             }
         }
-        for (final String jar : List.of("daemon/target/quorumlog-daemon.jar", "cli/target/quorumlog-client.jar")) {
+        for (final String jar :
+                List.of("daemon/target/quorumlog-daemon.jar", "client/cli/target/quorumlog-client.jar")) {
             Files.copy(ROOT.resolve(jar), clone.resolve(jar));
         }
     }
@@ -217,8 +218,8 @@ public final class Version {
      * @throws AssertionError with what the compiler says, if it doesn't compile
      */
     public void compile(final Class<?> program, final Path classes) throws IOException {
-        final Path source =
-                ROOT.resolve("daemon/src/test/java").resolve(program.getName().replace('.', '/') + ".java");
+        final Path source = ROOT.resolve("daemon/system-tests/src/test/java")
+                .resolve(program.getName().replace('.', '/') + ".java");
         final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         final StringWriter messages = new StringWriter();
         final List<String> options = List.of(

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A clock stands in 2099 for a moment. One stamp by it would be that of all later entries. */
-@Tag("bad-days")
+@Tag("faults")
 final class WrongClockIT {
     private static final int WRONG = 1;
     private static final long YEARS_S = 73L * 365 * 24 * 3_600;

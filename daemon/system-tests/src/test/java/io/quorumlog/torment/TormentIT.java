@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A short torment of three nodes, by what can be done to processes anywhere. */
+@Tag("slow")
 final class TormentIT {
     private static final long SEED = Long.getLong("torment.seed", 1);
+    private static final int MIN_FAULTS = 3;
+    private static final int MIN_ACKNOWLEDGED_APPENDS = 200;
 
     @Test
     void threeNodesKeepEveryPromiseWhateverBecomesOfTheirProcesses() throws IOException {
@@ -18,11 +22,18 @@ final class TormentIT {
             final TormentReport report = run.run();
 
             System.out.println(report.summary());
-            assertTrue(report.violations().isEmpty(), () -> detailsOf(report));
+            assertPassed(report);
         }
     }
 
-    static String detailsOf(final TormentReport report) {
+    /** A run without faults, or without appends, would have no violations either. */
+    static void assertPassed(final TormentReport report) {
+        assertTrue(report.violations().isEmpty(), () -> detailsOf(report));
+        assertTrue(report.faults().values().stream().mapToInt(Integer::intValue).sum() >= MIN_FAULTS, report::summary);
+        assertTrue(report.acknowledgedAppends() >= MIN_ACKNOWLEDGED_APPENDS, report::summary);
+    }
+
+    private static String detailsOf(final TormentReport report) {
         try {
             return report.details();
         } catch (final IOException e) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * A torment by what goes wrong with disks and clocks, each kind of which occurs where the machine permits it; and that of a
  * cluster that loses something, which must be seen.
  */
-@Tag("bad-days")
+@Tag("faults")
 final class TormentOfBadDisksIT {
     /** Where all wait for a core; else it takes a sixth of that. */
     private static final Duration LONGEST = Duration.ofSeconds(90);
@@ -32,11 +33,12 @@ final class TormentOfBadDisksIT {
             final TormentReport report = run.run();
 
             System.out.println(report.summary());
-            assertTrue(report.violations().isEmpty(), () -> TormentIT.detailsOf(report));
+            TormentIT.assertPassed(report);
             final Set<Fault> missing = EnumSet.copyOf(plan.faults);
             missing.removeAll(report.faults().keySet());
             missing.removeAll(report.skipped().keySet());
             assertEquals(Set.of(), missing, "kinds of fault that never occurred");
+            assumeTrue(Collections.disjoint(plan.faults, report.skipped().keySet()), report::summary);
         }
     }
 

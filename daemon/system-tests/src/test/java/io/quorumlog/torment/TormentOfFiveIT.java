@@ -1,7 +1,5 @@
 package io.quorumlog.torment;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -9,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A torment of five nodes by all that the machine permits. */
-@Tag("bad-days")
+@Tag("faults")
 final class TormentOfFiveIT {
     private static final long SEED = Long.getLong("torment.seed", 1);
 
@@ -20,7 +18,7 @@ final class TormentOfFiveIT {
             final TormentReport report = run.run();
 
             System.out.println(report.summary());
-            assertTrue(report.violations().isEmpty(), () -> TormentIT.detailsOf(report));
+            TormentIT.assertPassed(report);
         }
     }
 }

@@ -61,6 +61,12 @@ final class TormentReport {
         return operations.size();
     }
 
+    long acknowledgedAppends() {
+        return operations.stream()
+                .filter(operation -> operation.kind() == Kind.APPEND && operation.outcome() == Outcome.ANSWERED)
+                .count();
+    }
+
     /** How often each fault was made. */
     Map<Fault, Integer> faults() {
         return faults;

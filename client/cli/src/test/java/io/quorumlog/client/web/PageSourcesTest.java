@@ -22,7 +22,8 @@ final class PageSourcesTest {
     @BeforeAll
     static void needTheTools() {
         if (Files.notExists(CHECKS.resolve("node_modules/typescript"))) {
-            String problem = "the page's script is not checked: npm ci --prefix cli/src/web installs what that needs";
+            String problem =
+                    "the page's script is not checked: npm ci --prefix client/cli/src/web installs what that needs";
             assertNotEquals("true", System.getenv("CI"), problem);
             System.out.println(problem);
             throw new TestAbortedException(problem);
