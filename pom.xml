@@ -55,6 +55,7 @@
     <jffi.version>1.4.7</jffi.version>
     <jline.version>4.7.0</jline.version>
     <jmh.version>1.37</jmh.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
 
@@ -88,6 +89,9 @@
     <source-plugin.version>3.4.0</source-plugin.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <!-- The last version that runs on JDK 17. -->
+    <error-prone.version>2.42.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
 
     <!--
@@ -109,6 +113,9 @@
     <!-- Modules whose tests the profile mutation tests say so, and which package. -->
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
+    <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
+    <checked.packages>auth|status|command|codec/command</checked.packages>
+
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
   </properties>
@@ -161,6 +168,11 @@
         <groupId>io.quorumlog</groupId>
         <artifactId>quorumlog-daemon</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jspecify</groupId>
+        <artifactId>jspecify</artifactId>
+        <version>${jspecify.version}</version>
       </dependency>
       <dependency>
         <groupId>org.agrona</groupId>
@@ -632,6 +644,43 @@
         <module>daemon/simulation</module>
         <module>daemon/system-tests</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Error Prone and NullAway. A build of the product alone does without them. -->
+      <id>static-checks</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/io/quorumlog/(${checked.packages})/).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Lint categories that the compiler of JDK 17 does not know, and rejects even when excluded. -->

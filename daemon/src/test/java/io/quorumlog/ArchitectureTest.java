@@ -1,8 +1,10 @@
 package io.quorumlog;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -10,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorumlog.codec.command.Command;
 import java.util.concurrent.TimeUnit;
 
 /** Which package may import which: the arrows of {@code docs/architecture.md}. */
@@ -20,6 +23,9 @@ final class ArchitectureTest {
         "io.quorumlog.raft..",
         "io.quorumlog.log..",
         "io.quorumlog.session..",
+        "io.quorumlog.command..",
+        "io.quorumlog.auth..",
+        "io.quorumlog.status..",
         "io.quorumlog.metrics..",
         "io.quorumlog.replica..",
         "io.quorumlog.clock.."
@@ -88,6 +94,27 @@ final class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(
                     "io.quorumlog.replica..", "io.quorumlog.store..", "io.quorumlog.net..", "io.quorumlog.node..");
+
+    @ArchTest
+    static final ArchRule commandsDoNotKnowSessionsOrTheReplica = noClasses()
+            .that()
+            .resideInAnyPackage(
+                    "io.quorumlog.command..", "io.quorumlog.auth..", "io.quorumlog.status..", "io.quorumlog.metrics..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.quorumlog.session..",
+                    "io.quorumlog.replica..",
+                    "io.quorumlog.store..",
+                    "io.quorumlog.net..",
+                    "io.quorumlog.node..");
+
+    @ArchTest
+    static final ArchRule sessionNamesNoCommand = noClasses()
+            .that()
+            .haveSimpleName("ClientSession")
+            .should()
+            .accessFieldWhere(target(owner(type(Command.class))));
 
     @ArchTest
     static final ArchRule onlyTheStoreKnowsChronicleAndTheSystem = noClasses()

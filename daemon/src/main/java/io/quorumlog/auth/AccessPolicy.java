@@ -1,22 +1,25 @@
-package io.quorumlog.session;
+package io.quorumlog.auth;
+
+import io.quorumlog.codec.command.Permission;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Who is served on the client port. It never changes: a changed file of users makes another one.
+ * Which clients the client port serves. Immutable: a changed users file produces a new policy.
  *
- * @param anonymous who is served without a password or a certificate
- * @param users null if the node has no file of them; then whoever has a valid certificate may do all
- * @param takesCertificates whether clients can show a certificate
+ * @param anonymous which clients are served without a password or a certificate
+ * @param users null without a users file; then every valid certificate has all permissions
+ * @param takesCertificates whether clients can present a certificate
  */
-public record Guard(Anonymous anonymous, Users users, boolean takesCertificates) {
-    /** Serves everybody. */
-    public static final Guard NONE = new Guard(Anonymous.ANY, null, false);
+public record AccessPolicy(Anonymous anonymous, @Nullable Users users, boolean takesCertificates) {
+    /** Serves every client. */
+    public static final AccessPolicy OPEN = new AccessPolicy(Anonymous.ANY, null, false);
 
     /** Redis libraries look for the first word. */
-    static final String DENIAL =
+    public static final String DENIAL =
             "DENIED this node serves only its own machine, because neither users nor tls-ca is set;"
                     + " set one of them, or anonymous=any if the network is yours";
 
-    /** Clients that don't say who they are. */
+    /** Which unauthenticated clients are served. */
     public enum Anonymous {
         ANY,
         /** Those on this machine. */
@@ -24,7 +27,7 @@ public record Guard(Anonymous anonymous, Users users, boolean takesCertificates)
         NONE
     }
 
-    /** Whether no client at all could ever be served. */
+    /** Whether no client could ever be served. */
     public boolean servesNobody() {
         if (anonymous != Anonymous.NONE) {
             return false;
@@ -35,13 +38,13 @@ public record Guard(Anonymous anonymous, Users users, boolean takesCertificates)
                         .allMatch(user -> user.passwords().isEmpty() && !(takesCertificates && user.hasCertificate()));
     }
 
-    /** Whether a client is not served, and can't say who it is either. */
-    boolean denies(final Visitor visitor) {
-        return rankOfAnonymous(visitor) == Rank.NONE && users == null && !takesCertificates;
+    /** Whether a client is not served anonymously and has no way to authenticate. */
+    public boolean denies(final ClientInfo client) {
+        return anonymousPermission(client) == Permission.NONE && users == null && !takesCertificates;
     }
 
-    Rank rankOfAnonymous(final Visitor visitor) {
-        final boolean isServed = anonymous == Anonymous.ANY || anonymous == Anonymous.LOCAL && visitor.isLocal();
-        return isServed ? Rank.ADMIN : Rank.NONE;
+    Permission anonymousPermission(final ClientInfo client) {
+        final boolean isServed = anonymous == Anonymous.ANY || (anonymous == Anonymous.LOCAL && client.isLocal());
+        return isServed ? Permission.ADMIN : Permission.NONE;
     }
 }

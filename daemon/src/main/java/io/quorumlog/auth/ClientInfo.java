@@ -1,10 +1,13 @@
-package io.quorumlog.session;
+package io.quorumlog.auth;
+
+import org.jspecify.annotations.Nullable;
 
 /**
- * Where a client comes from, and what its connection has shown before the first request.
+ * What is known about a client before its first request.
  *
  * @param address {@code host:port}, for the node's log
- * @param isLocal whether it is on this machine, by a loopback address
- * @param certificateName the user name in its certificate; null if it has shown none
+ * @param isLocal whether it connects from a loopback address
+ * @param certificateName the user name in its certificate; null without a certificate
  */
-public record Visitor(String address, boolean isLocal, String certificateName) {}
+public record ClientInfo(
+        String address, boolean isLocal, @Nullable String certificateName) {}

@@ -1,5 +1,6 @@
-package io.quorumlog.session;
+package io.quorumlog.auth;
 
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.raft.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -7,19 +8,22 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The users of the client port. They never change: a changed file makes other ones.
+ * The users of the client port. Immutable: a changed file produces a new value.
  *
  * <p>A password's hash is a plain SHA-256, as in Redis. When a leader dies, all its clients log in at the next one, and a
  * slow hash would take the event loop's time for each of them. So passwords must be long and random.
  */
 public record Users(Map<String, User> byName) {
     /**
+     * One line of the users file.
+     *
      * @param passwords the {@linkplain #hash hashes} of the valid passwords: two while one is being changed
-     * @param hasCertificate whether a certificate in this name will do instead
+     * @param hasCertificate whether a certificate with this name may replace the password
      */
-    public record User(String name, Rank rank, List<String> passwords, boolean hasCertificate) {
+    public record User(String name, Permission permission, List<String> passwords, boolean hasCertificate) {
         public User {
             passwords = List.copyOf(passwords);
         }
@@ -38,7 +42,8 @@ public record Users(Map<String, User> byName) {
         }
     }
 
-    /** The user of this name; null if there is none, or the password is not his. */
+    /** The user of this name; null if there is none, or the password is wrong. */
+    @Nullable
     User withPassword(final String name, final byte[] password) {
         final byte[] given = ascii(hash(password));
         final User user = withPasswords(name);
@@ -49,13 +54,15 @@ public record Users(Map<String, User> byName) {
         return isValid ? user : null;
     }
 
-    /** The user of this name, if he can log in by a password; else null. */
+    /** The user of this name, if it can log in by password; else null. */
+    @Nullable
     User withPasswords(final String name) {
         final User user = byName.get(name);
         return user == null || user.passwords().isEmpty() ? null : user;
     }
 
-    /** The user of this name, if he is known by a certificate; else null. */
+    /** The user of this name, if it can log in by certificate; else null. */
+    @Nullable
     User withCertificate(final String name) {
         final User user = byName.get(name);
         return user == null || !user.hasCertificate() ? null : user;

@@ -1,24 +1,26 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
+import io.quorumlog.auth.AuthState;
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 
 /** Errors for requests that are wrong in themselves, whatever the node's state. Each begins with its code. */
-final class Refusals {
+public final class Errors {
     /** Digits of the largest number. If an argument is correct and longer than this, it is a payload. */
     private static final int LONGEST_NUMBER = 19;
 
-    private Refusals() {}
+    private Errors() {}
 
-    /** Client libraries look for these very words. */
-    static String unknownCommand(final Request request) {
+    /** Client libraries look for this exact text. */
+    public static String unknownCommand(final Request request) {
         return "ERR unknown command '" + request.echo(0) + "'";
     }
 
-    static String wrongNumberOfArguments(final Command command) {
+    public static String wrongNumberOfArguments(final Command command) {
         return "ERR wrong number of arguments for '" + command.lowerCaseName() + "'";
     }
 
-    static String notInRange(
+    public static String notInRange(
             final String name, final Request request, final int argument, final long least, final long most) {
         if (request.hasLeadingZero(argument)) {
             return "ERR " + name + " must be a whole number without leading zeros, not '" + request.echo(argument)
@@ -32,19 +34,19 @@ final class Refusals {
      * The error for a request that was too large to be held. Only its command word and the lengths of its other
      * arguments are known.
      *
-     * @param login of the client, which must not learn more than it may
+     * @param auth an unauthorized client must not learn the limits
      * @param maxRequestBytes what can be held
      */
-    static String oversize(
-            final Request request, final Login login, final int maxEntryBytes, final int maxRequestBytes) {
-        final Command command = Command.find(request);
+    public static String oversize(
+            final Request request, final AuthState auth, final int maxEntryBytes, final int maxRequestBytes) {
+        final Command command = request.command();
         if (command == null) {
             return unknownCommand(request);
         }
         if (!command.takes(request.argumentCount())) {
             return wrongNumberOfArguments(command);
         }
-        final String refusal = login.refusal(command, request.argumentCount());
+        final String refusal = auth.refusal(command, request.argumentCount());
         if (refusal != null) {
             return refusal;
         }

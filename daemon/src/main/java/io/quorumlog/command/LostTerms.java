@@ -1,10 +1,10 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 /**
  * The terms that this node led, and since when each has been known to be lost. From then on the time runs after which
  * an undecided append of that term is answered UNCERTAIN. Shared by all sessions, one thread.
  */
-final class LostTerms {
+public final class LostTerms {
     /**
      * How many terms are kept. Only appends that still wait ask for their term, and they wait a few election timeouts
      * at most.
@@ -19,7 +19,7 @@ final class LostTerms {
      * Since when a term has been known to be lost; from now on, if that is new. A term whose loss was not seen, or that
      * is not kept any more, has the time of the next later term: it was lost before that.
      */
-    long sinceNs(final long term, final long nowNs) {
+    public long sinceNs(final long term, final long nowNs) {
         for (int i = 0; i < count; i++) {
             if (terms[i] >= term) {
                 return sinceNs[i];

@@ -1,207 +1,164 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 import java.util.Arrays;
 
 /**
- * The requests of one session whose answer is not known yet, in request order. They are held in a ring of primitive
- * slots. The ring grows up to its own bound, or as far as the bound on all sessions' rings allows, and then does not
- * allocate. While slots are scarce, an empty ring is given up. Answers leave from its head only, so that none overtakes
- * another, whatever changes of role lie between them.
+ * One connection's requests whose outcome is not known yet, in a ring of slots. Replies leave only from its head, so none
+ * overtakes another, whatever leader changes lie between them. The ring grows up to its own bound, or as far as the bound on
+ * all connections allows, and then does not allocate. While slots are scarce, an empty ring is released.
  */
-final class PendingReplies {
+public final class PendingReplies {
     private static final int FIRST_CAPACITY = 16;
-    /** Slots that every session may have, whatever the others have. */
-    private static final int LEAST_CAPACITY = 64;
 
-    private static final byte APPEND = 1;
-    private static final byte LAST = 2;
-    private static final byte CONFLICT = 3;
-    private static final byte TRIM = 4;
-    private static final byte LEVEL = 5;
+    /** Slots that every connection may have, whatever the others have. */
+    private static final int GUARANTEED_CAPACITY = 64;
 
-    /** What is known of an entry that this node has appended as a leader. */
-    private enum Fate {
+    private static final Completion[] NO_COMPLETIONS = {};
+    private static final long[] NO_VALUES = {};
+
+    /** What is known about an entry that this node appended as the leader. */
+    public enum Fate {
         OPEN,
         COMMITTED,
         /** It is not in the log, and never will be. */
         REPLACED,
-        /** What is committed at its index is trimmed, and its term with it. */
+        /** The entry committed at its index is trimmed, so its term is unknown. */
         TRIMMED,
-        /** Leadership was lost long ago. */
+        /** Leadership was lost too long ago to keep waiting. */
         UNCERTAIN
     }
 
     private final int maxCapacity;
     private final ReplySlots slots;
-
-    private byte[] kinds = new byte[0];
-    private long[] numbers = new long[0]; // LAST, CONFLICT: number of the read; the others: index of the entry
-    private long[] terms = new long[0]; // in which the request was taken
-    private long[] lastIndexes; // CONFLICT: the log's last entry at that moment; made with the first conflict
-    private long[] lastClientIndexes; // CONFLICT: the log's last client entry at that moment
-
-    private long head; // of the slot that is answered next; slot n is at n & (capacity - 1)
-    private long tail; // of the slot that is filled next
+    private Completion[] completions = NO_COMPLETIONS;
+    private long[] numbers = NO_VALUES;
+    private long[] terms = NO_VALUES;
+    private long[] firstDetails = NO_VALUES; // allocated with the first slot that has details
+    private long[] secondDetails = NO_VALUES;
+    private long head; // slot n is at n & (capacity - 1)
+    private long tail;
     private long deadlineNs = Long.MAX_VALUE;
 
-    /**
-     * @param maxCapacity a power of two
-     * @param slots of all sessions
-     */
+    /** @param maxCapacity a power of two */
     PendingReplies(final int maxCapacity, final ReplySlots slots) {
         this.maxCapacity = maxCapacity;
         this.slots = slots;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return head == tail;
     }
 
-    boolean isFull() {
-        final int capacity = kinds.length;
+    public boolean isFull() {
+        final int capacity = completions.length;
         return tail - head == capacity
-                && (capacity == maxCapacity || capacity >= LEAST_CAPACITY && !slots.hasRoomFor(capacity));
+                && (capacity == maxCapacity || (capacity >= GUARANTEED_CAPACITY && !slots.hasRoomFor(capacity)));
     }
 
-    /** Gives the ring up, with what is in it. */
-    void release() {
-        slots.release(kinds.length);
-        kinds = new byte[0];
-        numbers = new long[0];
-        terms = numbers;
-        lastIndexes = null;
-        lastClientIndexes = null;
+    /** Releases the ring and drops its requests. */
+    public void release() {
+        slots.release(completions.length);
+        completions = NO_COMPLETIONS;
+        numbers = NO_VALUES;
+        terms = NO_VALUES;
+        firstDetails = NO_VALUES;
+        secondDetails = NO_VALUES;
         head = 0;
         tail = 0;
     }
 
-    /** When {@link #answer} must be called at the latest; {@link Long#MAX_VALUE}: never. */
-    long deadlineNs() {
+    /** When {@link #answer} must be called at the latest; {@link Long#MAX_VALUE} for never. */
+    public long deadlineNs() {
         return deadlineNs;
     }
 
-    /** The entry {@code index@term} was appended: its index is to be answered when it is committed. */
-    void addAppend(final long index, final long term) {
-        add(APPEND, index, term);
-    }
-
-    /** The index of the last client entry is to be answered when the read of this number is confirmed. */
-    void addLast(final long read, final long term) {
-        add(LAST, read, term);
-    }
-
     /**
-     * An APPENDIF did not match. Its answer names an entry of the log, which must be committed before a client is told
-     * of it. A confirmed read shows that no newer leader has appended behind that entry meanwhile.
+     * Queues a request. The ring must not be full.
+     *
+     * @param number the index of its entry, or the number of its read
+     * @param term in which it was accepted
      */
-    void addConflict(final long read, final long term, final long lastIndex, final long lastClientIndex) {
-        if (lastIndexes == null) {
-            lastIndexes = new long[kinds.length];
-            lastClientIndexes = new long[kinds.length];
+    public void add(final Completion completion, final long number, final long term) {
+        if (tail - head == completions.length) {
+            grow();
         }
-        final int slot = add(CONFLICT, read, term);
-        lastIndexes[slot] = lastIndex;
-        lastClientIndexes[slot] = lastClientIndex;
+        final int slot = slot(tail++);
+        completions[slot] = completion;
+        numbers[slot] = number;
+        terms[slot] = term;
     }
 
-    /** The entry {@code index@term} trims the log: the first index there is then is to be answered. */
-    void addTrim(final long index, final long term) {
-        add(TRIM, index, term);
+    /** Gives the request that was just added two more values. */
+    public void addDetails(final long first, final long second) {
+        if (firstDetails.length == 0) {
+            firstDetails = new long[completions.length];
+            secondDetails = new long[completions.length];
+        }
+        firstDetails[slot(tail - 1)] = first;
+        secondDetails[slot(tail - 1)] = second;
     }
 
-    /** The entry {@code index@term} raises the level: its index is to be answered when it is committed. */
-    void addLevel(final long index, final long term) {
-        add(LEVEL, index, term);
-    }
-
-    /** Answers, from the head on, all requests that are decided now. */
-    void answer(final ReplicatedLog log, final LostTerms lostTerms, final Replies replies, final Traffic traffic) {
+    /** Answers, in order, all requests that are decided. It stops while the client does not read, which bounds the output. */
+    public void answer(final CommandContext context) {
         deadlineNs = Long.MAX_VALUE;
-        // For a client that does not read, only a bounded number of bytes is queued. The rest is answered when it has
-        // read.
-        while (head < tail && !replies.isOverfull()) {
-            final int slot = (int) head & (kinds.length - 1);
-            final boolean answered = kinds[slot] == APPEND
-                    ? answerAppend(slot, log, lostTerms, replies, traffic)
-                    : kinds[slot] == TRIM || kinds[slot] == LEVEL
-                            ? answerDecision(slot, log, lostTerms, replies)
-                            : answerRead(slot, log, replies);
-            if (!answered) {
+        while (head < tail && !context.output().isOverfull()) {
+            if (!completions[slot(head)].complete(this, context)) {
                 return;
             }
             head++;
         }
-        if (isEmpty() && kinds.length > LEAST_CAPACITY && slots.isScarce()) {
+        if (isEmpty() && completions.length > GUARANTEED_CAPACITY && slots.isScarce()) {
             release();
         }
     }
 
-    private boolean answerAppend(
-            final int slot,
-            final ReplicatedLog log,
-            final LostTerms lostTerms,
-            final Replies replies,
-            final Traffic traffic) {
-        final long index = numbers[slot];
-        switch (fate(index, terms[slot], log, lostTerms)) {
-            case COMMITTED -> {
-                replies.integer(index);
-                traffic.countAppend();
-            }
-            case REPLACED -> replies.notLeader(log);
-            case TRIMMED ->
-                replies.error("UNCERTAIN leadership was lost, and entry " + index
-                        + " is trimmed: it may or may not have been that of term " + terms[slot]);
-            case UNCERTAIN ->
-                replies.error("UNCERTAIN leadership was lost before entry " + index + " of term " + terms[slot]
-                        + " was committed: it may or may not be in the log; read it before you repeat");
-            case OPEN -> {
-                return false;
-            }
-        }
-        return true;
+    // The oldest request, for its completion.
+
+    public long number() {
+        return numbers[slot(head)];
     }
 
-    /** Answers a TRIM or LEVEL. */
-    private boolean answerDecision(
-            final int slot, final ReplicatedLog log, final LostTerms lostTerms, final Replies replies) {
-        switch (fate(numbers[slot], terms[slot], log, lostTerms)) {
-            case COMMITTED -> replies.integer(kinds[slot] == TRIM ? log.firstIndex() : numbers[slot]);
-            case REPLACED -> replies.notLeader(log);
-            case TRIMMED, UNCERTAIN ->
-                replies.error(
-                        "UNCERTAIN leadership was lost before this was committed: it may or may not come into force;"
-                                + " it does no harm to repeat it");
-            case OPEN -> {
-                return false;
-            }
-        }
-        return true;
+    public long term() {
+        return terms[slot(head)];
+    }
+
+    public long firstDetail() {
+        return firstDetails[slot(head)];
+    }
+
+    public long secondDetail() {
+        return secondDetails[slot(head)];
+    }
+
+    /** Whether this node still leads the term in which it accepted the request. */
+    public boolean isInLeadersTerm(final ReplicatedLog log) {
+        return log.isLeader() && log.term() == term();
     }
 
     /**
-     * Index and term identify an entry among all that ever were. So its outcome is decided by the entry that is
-     * committed at its index, or by the last committed entry.
+     * The fate of the request's entry. Index and term identify an entry, so the entry committed at its index decides, or else
+     * the last committed entry.
      *
-     * <p>An uncommitted entry of another term at that index in <em>our</em> log decides nothing (thesis 3.6.2, figure
-     * 3.7). Say this node led term 2, and another member holds its entry 5@2, too. A leader of term 3 replaces that
-     * entry in our log by 5@3 and fails. The member that still holds 5@2 can now be elected for term 4 by those that
-     * never saw 5@3, and go on to commit 5@2. If this node had answered 'not in the log' when the entry was replaced
-     * here, the client would have appended twice.
+     * <p>An uncommitted entry of another term at that index in <em>this</em> log decides nothing (thesis 3.6.2, figure 3.7).
+     * Suppose this node led term 2, and another member also holds its entry 5@2. A leader of term 3 replaces it here with 5@3
+     * and fails. The member that still holds 5@2 can be elected for term 4 by those that never saw 5@3, and commit 5@2. Had
+     * this node answered "not in the log", the client would have appended twice.
      */
-    private Fate fate(final long index, final long term, final ReplicatedLog log, final LostTerms lostTerms) {
-        if (log.commitIndex() >= index) {
-            // A leader replaces none of its own entries, and nearly all are answered while it leads.
-            return leads(log, term) ? Fate.COMMITTED : fateOfCommitted(index, term, log);
+    public Fate fate(final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (log.commitIndex() >= number()) {
+            // A leader never replaces its own entries, and nearly all are answered while it leads.
+            return isInLeadersTerm(log) ? Fate.COMMITTED : fateOfCommitted(number(), term(), log);
         }
-        if (isSuperseded(term, log)) {
+        // Terms never decrease along a log, and every later leader has the newer committed entry.
+        if (log.commitIndex() > 0 && log.termAt(log.commitIndex()) > term()) {
             return Fate.REPLACED;
         }
-        if (leads(log, term)) {
+        if (isInLeadersTerm(log)) {
             return Fate.OPEN;
         }
         final long nowNs = log.nowNs();
-        final long uncertainAtNs = lostTerms.sinceNs(term, nowNs) + log.uncertainAfterNs();
+        final long uncertainAtNs = context.node().lostTerms().sinceNs(term(), nowNs) + log.uncertainAfterNs();
         if (nowNs < uncertainAtNs) {
             deadlineNs = uncertainAtNs;
             return Fate.OPEN;
@@ -210,8 +167,8 @@ final class PendingReplies {
     }
 
     /**
-     * The fate of an entry at whose index one is committed. Where that one is trimmed, the first term that is still known
-     * may tell: terms never fall along a log, and only this node has appended entries of {@code term}, in one row.
+     * If the entry committed at the index is trimmed, the first known term may still decide: terms never decrease along a log,
+     * and only this node has appended entries of {@code term}, without gaps.
      */
     private static Fate fateOfCommitted(final long index, final long term, final ReplicatedLog log) {
         final long known = Math.max(index, log.baseIndex());
@@ -222,65 +179,25 @@ final class PendingReplies {
         return known == index || knownTerm < term ? Fate.REPLACED : Fate.TRIMMED;
     }
 
-    private boolean answerRead(final int slot, final ReplicatedLog log, final Replies replies) {
-        if (!leads(log, terms[slot])) {
-            replies.notLeader(log);
-            return true;
-        }
-        if (log.confirmedRead() < numbers[slot]) {
-            return false;
-        }
-        if (kinds[slot] == LAST) {
-            replies.integer(log.committedClientIndex());
-            return true;
-        }
-        // This node still leads that term, so the entry at that index is still the same.
-        if (log.commitIndex() < lastIndexes[slot]) {
-            return false;
-        }
-        replies.error("CONFLICT last is " + lastClientIndexes[slot]);
-        return true;
-    }
-
-    /**
-     * Whether an entry of a newer term is committed, at a lower index than the append of {@code term}. The append can't
-     * be committed any more then: terms never fall along a log, and every later leader has the newer entry.
-     */
-    private static boolean isSuperseded(final long term, final ReplicatedLog log) {
-        return log.commitIndex() > 0 && log.termAt(log.commitIndex()) > term;
-    }
-
-    private static boolean leads(final ReplicatedLog log, final long term) {
-        return log.isLeader() && log.term() == term;
-    }
-
-    private int add(final byte kind, final long number, final long term) {
-        if (tail - head == kinds.length) {
-            grow();
-        }
-        final int slot = (int) tail & (kinds.length - 1);
-        kinds[slot] = kind;
-        numbers[slot] = number;
-        terms[slot] = term;
-        tail++;
-        return slot;
+    private int slot(final long position) {
+        return (int) position & (completions.length - 1);
     }
 
     /** Doubles the ring, and moves its head to slot 0. */
     private void grow() {
-        final int capacity = Math.min(maxCapacity, Math.max(FIRST_CAPACITY, 2 * kinds.length));
-        slots.take(capacity - kinds.length);
-        final int first = kinds.length == 0 ? 0 : (int) head & (kinds.length - 1);
-        final byte[] unrolled = Arrays.copyOf(kinds, capacity);
-        System.arraycopy(kinds, first, unrolled, 0, kinds.length - first);
-        System.arraycopy(kinds, 0, unrolled, kinds.length - first, first);
+        final int capacity = Math.min(maxCapacity, Math.max(FIRST_CAPACITY, 2 * completions.length));
+        slots.take(capacity - completions.length);
+        final int first = completions.length == 0 ? 0 : slot(head);
+        final Completion[] unrolled = Arrays.copyOf(completions, capacity);
+        System.arraycopy(completions, first, unrolled, 0, completions.length - first);
+        System.arraycopy(completions, 0, unrolled, completions.length - first, first);
         numbers = unrolled(numbers, first, capacity);
         terms = unrolled(terms, first, capacity);
-        if (lastIndexes != null) {
-            lastIndexes = unrolled(lastIndexes, first, capacity);
-            lastClientIndexes = unrolled(lastClientIndexes, first, capacity);
+        if (firstDetails.length > 0) {
+            firstDetails = unrolled(firstDetails, first, capacity);
+            secondDetails = unrolled(secondDetails, first, capacity);
         }
-        kinds = unrolled;
+        completions = unrolled;
         tail -= head;
         head = 0;
     }

@@ -1,15 +1,19 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.status.RecentEvents;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** All that a client's command can ask of the node. One thread, no call blocks or fails. */
 public interface ReplicatedLog {
     /** This node does not lead. */
     long NOT_LEADER = -1;
-    /** Not now (leadership is being handed over, the log prepares a file): keep the request and try again. */
+    /** Not now (a leadership transfer is in progress, or the log is preparing a file): keep the request and try again. */
     long NOT_NOW = -2;
 
     /**
@@ -24,7 +28,7 @@ public interface ReplicatedLog {
 
     /**
      * Whether this node leads and knows all that is committed. A new leader does once an entry of its term is. Before
-     * that, it takes no entries of the cluster's own.
+     * that, it accepts no control entries.
      */
     boolean knowsWhatIsCommitted();
 
@@ -93,6 +97,7 @@ public interface ReplicatedLog {
     long connectedMembers();
 
     /** Where clients reach a member, {@code host:port}; null if it is no member. */
+    @Nullable
     String clientAddress(int member);
 
     default boolean isLeader() {
@@ -112,20 +117,21 @@ public interface ReplicatedLog {
     long confirmedRead();
 
     /**
-     * Begins to hand leadership to another member.
+     * Starts a leadership transfer.
      *
-     * @return null if it has begun, else why not, in words
+     * @return null if it has started, or else the reason
      */
+    @Nullable
     String transferTo(int member);
 
     /**
-     * Whether the member to which this node hands over may still take over. False once this node leads no more.
+     * Whether the target of this node's transfer may still take over. False once this node has stopped leading.
      */
     boolean isTransferring();
 
     /**
-     * Moves to the next committed client entry at or behind the cursor, checks its checksum, and views it. The cursor
-     * is then behind that entry. If there is none yet, the cursor is before the first index that may become one.
+     * Moves to the next committed client entry at or after the cursor, checks its checksum, and views it. The cursor
+     * is then after that entry. If there is none yet, the cursor is before the first index that may become one.
      *
      * @return false if no such entry is committed
      */
@@ -133,7 +139,7 @@ public interface ReplicatedLog {
 
     /**
      * Like {@link #readEntry}, but may leave out the check: the reader has read the entry before, and will check it
-     * once more at its end. A reply goes out in pieces, and each piece looks the entry up anew. To check a large entry
+     * once more at its end. A reply goes out in pieces, and each piece looks the entry up again. To check a large entry
      * each time would take quadratic time.
      */
     default boolean rereadEntry(final EntryCursor cursor, final LogRecord view) {
@@ -146,7 +152,7 @@ public interface ReplicatedLog {
      */
     boolean skipEntry(EntryCursor cursor, LogRecord view);
 
-    /** The monotonic clock of this turn of the loop, nanoseconds. */
+    /** The monotonic clock of this event-loop iteration, in nanoseconds. */
     long nowNs();
 
     /**
@@ -165,11 +171,11 @@ public interface ReplicatedLog {
     PendingText metrics();
 
     /**
-     * A client has begun something that concerns the whole cluster. Where nobody keeps a log, nothing happens.
+     * Logs an administrative command.
      *
-     * @param deed its command with the argument
-     * @param user null if the client did not say who it is
+     * @param command with its argument
+     * @param user null for an anonymous client
      * @param address of the client
      */
-    default void onDeed(final String deed, final String user, final String address) {}
+    default void onAudit(final String command, final @Nullable String user, final String address) {}
 }

@@ -1,6 +1,7 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.status.ErrorCounts;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -9,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Writes whole replies, or the parts of one, to a client's output, in the version of RESP that it has asked for. What
  * takes a {@code String} allocates; integers and bytes do not.
  */
-final class Replies {
+public final class Replies {
     private static final byte[] OK = ascii("OK");
     private static final byte[] PONG = ascii("PONG");
     private static final int MAX_INTEGER_LENGTH = ReplyWriter.integerLength(Long.MIN_VALUE);
@@ -20,26 +21,26 @@ final class Replies {
     private final ErrorCounts errors;
     private boolean resp3;
 
-    /** @param errors counts those of all clients */
-    Replies(final ReplyOutput output, final ErrorCounts errors) {
+    /** Errors of all clients are counted in {@code errors}. */
+    public Replies(final ReplyOutput output, final ErrorCounts errors) {
         this.output = output;
         this.errors = errors;
     }
 
     /** Replies in RESP3 from now on, or in RESP2, as at the beginning. */
-    void speakResp3(final boolean yes) {
+    public void speakResp3(final boolean yes) {
         resp3 = yes;
     }
 
-    boolean isResp3() {
+    public boolean isResp3() {
         return resp3;
     }
 
-    void ok() {
+    public void ok() {
         simpleString(OK);
     }
 
-    void pong() {
+    public void pong() {
         simpleString(PONG);
     }
 
@@ -48,15 +49,15 @@ final class Replies {
         output.commit(ReplyWriter.simpleString(buffer, output.claimedOffset(), text));
     }
 
-    /** @param message beginning with its code */
-    void error(final String message) {
+    /** Writes an error, whose message begins with its code. */
+    public void error(final String message) {
         errors.count(message);
         final var buffer = output.claim(ReplyWriter.MAX_ERROR_LENGTH);
         output.commit(ReplyWriter.error(buffer, output.claimedOffset(), message));
     }
 
     /** Whether so much is queued that nothing may be answered now. */
-    boolean isOverfull() {
+    public boolean isOverfull() {
         return output.isOverfull();
     }
 
@@ -67,7 +68,7 @@ final class Replies {
      * <p>This node may have lost leadership after it took the request, and have it back by now. Then NOTLEADER would be
      * untrue, and would send the client away from the right node. The client is told to repeat, as by NOLEADER.
      */
-    void notLeader(final ReplicatedLog log) {
+    public void notLeader(final ReplicatedLog log) {
         if (log.isLeader()) {
             error("NOLEADER leadership was lost meanwhile and has come back here; nothing was appended, repeat");
             return;
@@ -81,23 +82,23 @@ final class Replies {
     }
 
     /** Answers that entries are gone which a client wants to read. */
-    void trimmed(final long firstIndex) {
+    public void trimmed(final long firstIndex) {
         error("TRIMMED " + firstIndex + " entries below " + firstIndex + " are trimmed");
     }
 
-    void integer(final long value) {
+    public void integer(final long value) {
         final var buffer = output.claim(MAX_INTEGER_LENGTH);
         output.commit(ReplyWriter.integer(buffer, output.claimedOffset(), value));
     }
 
     /** Begins an array. Its {@code count} elements must follow as replies. */
-    void arrayHeader(final int count) {
+    public void arrayHeader(final int count) {
         final var buffer = output.claim(MAX_HEADER_LENGTH);
         output.commit(ReplyWriter.arrayHeader(buffer, output.claimedOffset(), count));
     }
 
     /** Begins a map. Its {@code count} pairs must follow as replies. RESP2 has no maps, so there it is an array. */
-    void mapHeader(final int count) {
+    public void mapHeader(final int count) {
         if (resp3) {
             final var buffer = output.claim(MAX_HEADER_LENGTH);
             output.commit(ReplyWriter.mapHeader(buffer, output.claimedOffset(), count));
@@ -110,7 +111,7 @@ final class Replies {
      * Begins a message, or the answer to a subscription. Its {@code count} parts must follow as replies. In RESP2 it is
      * an array.
      */
-    void pushHeader(final int count) {
+    public void pushHeader(final int count) {
         if (resp3) {
             final var buffer = output.claim(MAX_HEADER_LENGTH);
             output.commit(ReplyWriter.pushHeader(buffer, output.claimedOffset(), count));
@@ -119,34 +120,34 @@ final class Replies {
         }
     }
 
-    void nullBulk() {
+    public void nullBulk() {
         final var buffer = output.claim(ReplyWriter.NULL_LENGTH);
         final int offset = output.claimedOffset();
         output.commit(resp3 ? ReplyWriter.nothing(buffer, offset) : ReplyWriter.nullBulk(buffer, offset));
     }
 
-    void nullArray() {
+    public void nullArray() {
         final var buffer = output.claim(ReplyWriter.NULL_LENGTH);
         final int offset = output.claimedOffset();
         output.commit(resp3 ? ReplyWriter.nothing(buffer, offset) : ReplyWriter.nullArray(buffer, offset));
     }
 
-    void bulk(final String text) {
+    public void bulk(final String text) {
         bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    void bulk(final byte[] bytes) {
+    public void bulk(final byte[] bytes) {
         bulk(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     /** The beginning of a bulk string whose bytes are to follow in pieces. */
-    void bulkHeader(final int length) {
+    public void bulkHeader(final int length) {
         final var header = output.claim(MAX_HEADER_LENGTH);
         output.commit(ReplyWriter.bulkHeader(header, output.claimedOffset(), length));
     }
 
     /** A bulk string, in as many pieces as it takes. */
-    void bulk(final DirectBuffer from, final int offset, final int length) {
+    public void bulk(final DirectBuffer from, final int offset, final int length) {
         bulkHeader(length);
         for (int done = 0; done < length; ) {
             final int piece = Math.min(length - done, ReplyOutput.MAX_CLAIM_BYTES);
@@ -157,14 +158,14 @@ final class Replies {
     }
 
     /** A piece of a bulk string, at most {@link ReplyOutput#MAX_CLAIM_BYTES} long. */
-    void bytes(final DirectBuffer from, final int offset, final int length) {
+    public void bytes(final DirectBuffer from, final int offset, final int length) {
         final var buffer = output.claim(length);
         buffer.putBytes(output.claimedOffset(), from, offset, length);
         output.commit(length);
     }
 
     /** The end of a bulk string that was written in pieces. */
-    void crLf() {
+    public void crLf() {
         final var buffer = output.claim(CR_LF_LENGTH);
         output.commit(ReplyWriter.crLf(buffer, output.claimedOffset()));
     }

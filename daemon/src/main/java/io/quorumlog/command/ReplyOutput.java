@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 import org.agrona.MutableDirectBuffer;
 
@@ -37,8 +37,7 @@ public interface ReplyOutput {
     boolean isOverfull();
 
     /**
-     * Closes the connection, because its reply keeps entries from being deleted. Where nobody watches connections, nothing
-     * happens.
+     * Closes the connection, because its reply keeps entries from being deleted. The default does nothing.
      *
      * @param isUrgent if not, it is closed only if the client has taken nothing of what is queued for long
      */

@@ -1,8 +1,8 @@
 package io.quorumlog.metrics;
 
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.ErrorCounts;
-import io.quorumlog.session.NodeStatus;
+import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

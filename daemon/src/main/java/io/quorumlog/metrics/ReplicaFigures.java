@@ -1,6 +1,6 @@
 package io.quorumlog.metrics;
 
-import io.quorumlog.session.NodeStatus;
+import io.quorumlog.status.NodeStatus;
 
 /**
  * What a member's replica knows at one moment.

@@ -1,9 +1,9 @@
 package io.quorumlog.net;
 
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.session.ClientSession;
-import io.quorumlog.session.ReplyOutput;
 import io.quorumlog.session.Sessions;
-import io.quorumlog.session.Visitor;
 import io.quorumlog.tls.CertificateNames;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -86,7 +86,8 @@ final class ClientConnection extends Connection implements ReplyOutput {
         final SocketAddress remote = Sockets.remote(channel);
         final X509Certificate certificate = wire().certificate();
         certificateName = certificate == null ? null : CertificateNames.identity(certificate);
-        session = sessions.open(this, new Visitor(Sockets.describe(remote), Sockets.isLocal(remote), certificateName));
+        session =
+                sessions.open(this, new ClientInfo(Sockets.describe(remote), Sockets.isLocal(remote), certificateName));
     }
 
     // Input.
@@ -389,7 +390,7 @@ final class ClientConnection extends Connection implements ReplyOutput {
 
     /** Whether the client must log in, has had the time, and has not. */
     boolean staysStranger(final long nowNs) {
-        return session.isStranger() && nowNs - begunNs >= NetLimits.NEWCOMER_NS;
+        return session.isUnauthenticated() && nowNs - begunNs >= NetLimits.NEWCOMER_NS;
     }
 
     boolean holdsFrom(final BufferPool pool) {
@@ -479,7 +480,7 @@ final class ClientConnection extends Connection implements ReplyOutput {
             clients.addReady(this);
         }
         if (wire().isEncrypted() && isOpen()) {
-            clients.heap().count(heapShare, wire().bufferBytes(), session.isStranger());
+            clients.heap().count(heapShare, wire().bufferBytes(), session.isUnauthenticated());
             clients.relieveHeap();
         }
     }

@@ -1,7 +1,7 @@
 package io.quorumlog.net;
 
 import io.quorumlog.codec.peer.Handshake;
-import io.quorumlog.session.ReplyOutput;
+import io.quorumlog.command.ReplyOutput;
 import java.util.concurrent.TimeUnit;
 
 /** Every bound of the sockets, with its reason. The static initialiser checks how they relate. */

@@ -6,21 +6,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs which client has trimmed the log, handed over leadership or raised the level. A program may trim after each entry
+ * Logs which client has trimmed the log, transferred leadership or raised the level. A program may trim after each entry
  * that it has read; then not every time has a line.
  */
-final class DeedLog {
-    private static final Logger LOG = LoggerFactory.getLogger(DeedLog.class);
+final class AuditLogger {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditLogger.class);
 
     private final LogThrottle lines = new LogThrottle(100, TimeUnit.SECONDS.toNanos(1));
 
-    /** @param user null if the client did not say who it is */
-    void onDeed(final long nowNs, final String deed, final String user, final String address) {
+    /** @param user null for an anonymous client */
+    void onAudit(final long nowNs, final String command, final String user, final String address) {
         if (lines.permits(nowNs)) {
             // A certificate may hold any name, so that comes last.
             LOG.info(
                     "command=\"{}\" from={} user={}{}",
-                    deed,
+                    command,
                     address,
                     user == null ? "anonymous" : '"' + ConfigException.echo(user) + '"',
                     lines.omitted());

@@ -4,7 +4,7 @@ import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.MetricsText;
 import io.quorumlog.net.HttpPort.Reply;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.NodeStatus;
+import io.quorumlog.status.NodeStatus;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;

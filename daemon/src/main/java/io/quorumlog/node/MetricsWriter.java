@@ -1,6 +1,6 @@
 package io.quorumlog.node;
 
-import io.quorumlog.session.PendingText;
+import io.quorumlog.status.PendingText;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

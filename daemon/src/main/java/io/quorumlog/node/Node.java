@@ -1,5 +1,6 @@
 package io.quorumlog.node;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.DiskSpace;
@@ -18,8 +19,7 @@ import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.Surroundings;
-import io.quorumlog.session.Guard;
-import io.quorumlog.session.PendingText;
+import io.quorumlog.status.PendingText;
 import io.quorumlog.store.FirstStart;
 import io.quorumlog.store.FlushThread;
 import io.quorumlog.store.LogDirectory;
@@ -415,7 +415,7 @@ final class Node {
                         new BlanknessLog(log),
                         new SizeLog(config.maxEntryBytes()),
                         new DistanceLog(config.electionTimeoutMs()),
-                        new DeedLog()),
+                        new AuditLogger()),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());
         events.start(replica, new LoopFlusher(flushThread));
@@ -524,7 +524,7 @@ final class Node {
             BlanknessLog blankness,
             SizeLog sizes,
             DistanceLog distances,
-            DeedLog deeds)
+            AuditLogger deeds)
             implements Surroundings {
         private static final EpochMicroClock MICROS = new SystemEpochMicroClock();
 
@@ -589,13 +589,13 @@ final class Node {
         }
 
         @Override
-        public Guard guard() {
+        public AccessPolicy guard() {
             return users.guard();
         }
 
         @Override
-        public void onDeed(final String deed, final String user, final String address) {
-            deeds.onDeed(SystemNanoClock.INSTANCE.nanoTime(), deed, user, address);
+        public void onAudit(final String deed, final String user, final String address) {
+            deeds.onAudit(SystemNanoClock.INSTANCE.nanoTime(), deed, user, address);
         }
 
         @Override

@@ -1,11 +1,11 @@
 package io.quorumlog.node;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.text.Spelling;
 import io.quorumlog.net.TlsUse;
 import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.session.Guard;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ record NodeConfig(
      * @param users the file of users; null: there is none
      * @param takesCertificates whether clients can be known by a certificate
      */
-    record Clients(Path users, Guard.Anonymous anonymous, boolean takesCertificates) {}
+    record Clients(Path users, AccessPolicy.Anonymous anonymous, boolean takesCertificates) {}
 
     static final int MAX_HEARTBEAT_MS = 60_000;
     static final int MAX_ELECTION_TIMEOUT_MS = 600_000;
@@ -462,16 +462,16 @@ record NodeConfig(
             final boolean takesCertificates =
                     hasSigners && !values.get(Setting.TLS_CLIENTS).equals("off");
             final boolean isUnguarded = users == null && !hasSigners;
-            final Guard.Anonymous anonymous;
+            final AccessPolicy.Anonymous anonymous;
             if (values.get(Setting.ANONYMOUS) == null) {
-                anonymous = isUnguarded ? Guard.Anonymous.ANY : Guard.Anonymous.NONE;
+                anonymous = isUnguarded ? AccessPolicy.Anonymous.ANY : AccessPolicy.Anonymous.NONE;
             } else {
-                anonymous = Guard.Anonymous.values()[choice(Setting.ANONYMOUS, "any", "local", "none")];
+                anonymous = AccessPolicy.Anonymous.values()[choice(Setting.ANONYMOUS, "any", "local", "none")];
             }
-            if (isUnguarded && anonymous == Guard.Anonymous.NONE) {
+            if (isUnguarded && anonymous == AccessPolicy.Anonymous.NONE) {
                 throw wrong(Setting.ANONYMOUS, "nobody could log in; set users or tls-ca, too");
             }
-            if (users == null && !takesCertificates && anonymous == Guard.Anonymous.NONE) {
+            if (users == null && !takesCertificates && anonymous == AccessPolicy.Anonymous.NONE) {
                 throw wrong(
                         Setting.TLS_CA,
                         "guards the client port, too, at which nobody could log in while tls-clients is off; set"

@@ -1,7 +1,7 @@
 package io.quorumlog.node;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.net.TlsUse;
-import io.quorumlog.session.Guard;
 import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +19,14 @@ final class OpenPorts {
         final String address = bindAddress.getHostAddress();
         if (clients.users() != null || config.tls().files().ca() != null) {
             warnOfPeerPort(config.tls().peers(), peerPort);
-            if (clients.anonymous() == Guard.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
+            if (clients.anonymous() == AccessPolicy.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
                 LOG.warn(
                         "anonymous=any: whoever reaches port {} of {} can read the log and change it; take it away when all"
                                 + " clients have a password or a certificate",
                         clientPort,
                         address);
             }
-        } else if (clients.anonymous() == Guard.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
+        } else if (clients.anonymous() == AccessPolicy.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
             LOG.warn(
                     "neither users nor tls-ca is set: whoever reaches ports {} and {} of {} can read the log and change it;"
                             + " set one of them, or keep both ports inside a trusted network",

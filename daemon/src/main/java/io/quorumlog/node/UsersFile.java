@@ -1,7 +1,7 @@
 package io.quorumlog.node;
 
-import io.quorumlog.session.Rank;
-import io.quorumlog.session.Users;
+import io.quorumlog.auth.Users;
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.store.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,8 +42,8 @@ final class UsersFile {
     private static final Pattern QUOTED_NAME = Pattern.compile("[ \\t]*\"([^\" ]+ [^\"]*)\"(?=[ \\t])");
 
     private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
-    private static final Map<String, Rank> RANKS =
-            Map.of("read", Rank.READ, "append", Rank.APPEND, "admin", Rank.ADMIN);
+    private static final Map<String, Permission> RANKS =
+            Map.of("read", Permission.READ, "append", Permission.APPEND, "admin", Permission.ADMIN);
 
     private final Path path;
     private final Map<String, Users.User> users = new LinkedHashMap<>();
@@ -117,7 +117,7 @@ final class UsersFile {
         if (words.isEmpty()) {
             return;
         }
-        final Rank rank = words.size() < 2 ? null : RANKS.get(words.get(1));
+        final Permission rank = words.size() < 2 ? null : RANKS.get(words.get(1));
         if (rank == null) {
             throw wrong("the second word must be read, append or admin, as in: app append " + CERTIFICATE);
         }
@@ -140,7 +140,7 @@ final class UsersFile {
         return Character.isISOControl(character) || Character.getType(character) == Character.FORMAT;
     }
 
-    private Users.User user(final String name, final Rank rank, final List<String> proofs) {
+    private Users.User user(final String name, final Permission rank, final List<String> proofs) {
         final List<String> passwords = new ArrayList<>();
         boolean hasCertificate = false;
         for (int i = 0; i < proofs.size(); i++) {

@@ -1,7 +1,7 @@
 package io.quorumlog.node;
 
-import io.quorumlog.session.Guard;
-import io.quorumlog.session.Users;
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.Users;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ final class UsersWatch {
     private record Found(Users users, String problem) {}
 
     private final NodeConfig.Clients clients;
-    private volatile Guard guard;
+    private volatile AccessPolicy guard;
     private Found seen;
     private Found taken;
 
@@ -48,7 +48,7 @@ final class UsersWatch {
     }
 
     /** Any thread. */
-    Guard guard() {
+    AccessPolicy guard() {
         return guard;
     }
 
@@ -101,7 +101,7 @@ final class UsersWatch {
         return users;
     }
 
-    private Guard guardOf(final Users users) {
-        return new Guard(clients.anonymous(), users, clients.takesCertificates());
+    private AccessPolicy guardOf(final Users users) {
+        return new AccessPolicy(clients.anonymous(), users, clients.takesCertificates());
     }
 }

@@ -8,7 +8,7 @@ import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.LevelWords;
+import io.quorumlog.status.LevelMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -87,7 +87,7 @@ final class Levels {
         final int member = blockingMember();
         if (member != 0) {
             return "Member " + member + " allows only level " + speaks(member) + ": "
-                    + LevelWords.remedy(supports(member), Level.RETENTION);
+                    + LevelMessages.remedy(supports(member), Level.RETENTION);
         }
         return (peers.isNewCluster()
                         ? "The level rises as soon as all members are connected"

@@ -4,7 +4,7 @@ import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.RecentEvents;
+import io.quorumlog.status.RecentEvents;
 
 /**
  * Notes what happens to a member's role, vote and connections, so that the events of all members together tell an

@@ -19,9 +19,9 @@ import io.quorumlog.raft.ElectionTimeouts;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.LevelWords;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
+import io.quorumlog.status.LevelMessages;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.function.IntPredicate;
@@ -121,7 +121,7 @@ public final class Replica implements ReplicaPort {
                 config, log, raft, trace, surroundings, events.recent(), levels, retention, status, nowNs);
         sessions = new Sessions(
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
-        sessions.guard(surroundings.guard());
+        sessions.setPolicy(surroundings.guard());
         status.sessions(sessions);
         measures = new ReplicaMeasures(config, raft);
     }
@@ -134,7 +134,7 @@ public final class Replica implements ReplicaPort {
         wallMs = wallClockMs;
         raft.time(now, wallClockMs);
         commands.time(now);
-        sessions.guard(surroundings.guard());
+        sessions.setPolicy(surroundings.guard());
     }
 
     @Override
@@ -379,7 +379,7 @@ public final class Replica implements ReplicaPort {
                 ? null
                 : "it speaks level " + speaks + ", this cluster is of level " + log.level()
                         + (log.levelIndex() > 0 ? " since entry " + log.levelIndex() : "")
-                        + ": " + LevelWords.remedy(supports, log.level());
+                        + ": " + LevelMessages.remedy(supports, log.level());
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.NodeStatus;
-import io.quorumlog.session.PendingText;
-import io.quorumlog.session.RecentEvents;
-import io.quorumlog.session.ReplicatedLog;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.status.RecentEvents;
 import org.agrona.DirectBuffer;
 
 /** The node as the clients' sessions see it. */
@@ -255,8 +255,8 @@ final class ReplicaCommands implements ReplicatedLog {
     }
 
     @Override
-    public void onDeed(final String deed, final String user, final String address) {
-        surroundings.onDeed(deed, user, address);
+    public void onAudit(final String deed, final String user, final String address) {
+        surroundings.onAudit(deed, user, address);
     }
 
     /** Whether the entry that names the cluster is committed. Until then, another one could still take its place. */

@@ -4,7 +4,7 @@ import io.quorumlog.metrics.CommitTimes;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.NodeStatus;
+import io.quorumlog.status.NodeStatus;
 
 /** Looks at the core once a turn, and measures what STATUS does not show. Never allocates but when it is asked. */
 final class ReplicaMeasures {

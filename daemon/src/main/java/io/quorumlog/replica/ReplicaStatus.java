@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.DiskSpace;
@@ -9,9 +10,8 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.NodeStatus;
-import io.quorumlog.session.ReplicatedLog;
 import io.quorumlog.session.Sessions;
+import io.quorumlog.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

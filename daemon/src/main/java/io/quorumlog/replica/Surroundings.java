@@ -1,9 +1,9 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.Guard;
-import io.quorumlog.session.PendingText;
+import io.quorumlog.status.PendingText;
 
 /**
  * The node around a replica. It tells the replica what clients may ask about the node, and takes what an operator
@@ -54,8 +54,8 @@ public interface Surroundings {
     PendingText metrics();
 
     /** Who is served on the client port. The same object for as long as nothing changes. */
-    default Guard guard() {
-        return Guard.NONE;
+    default AccessPolicy guard() {
+        return AccessPolicy.OPEN;
     }
 
     /**
@@ -65,7 +65,7 @@ public interface Surroundings {
      * @param user null if the client did not say who it is
      * @param address of the client
      */
-    default void onDeed(final String deed, final String user, final String address) {}
+    default void onAudit(final String deed, final String user, final String address) {}
 
     /** This member did not vote for a candidate, only because it is blank; {@code reason} in words. */
     void onVoteWithheld(int candidate, long term, String reason);

@@ -1,115 +1,116 @@
 package io.quorumlog.session;
 
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.admin.ControlCommands;
+import io.quorumlog.command.admin.EventsCommand;
+import io.quorumlog.command.admin.MetricsCommand;
+import io.quorumlog.command.admin.StatusCommands;
+import io.quorumlog.command.admin.TransferCommand;
+import io.quorumlog.command.compat.ConnectionCommands;
+import io.quorumlog.command.compat.HelloCommand;
+import io.quorumlog.command.compat.SentinelCommands;
+import io.quorumlog.command.compat.Subscriptions;
+import io.quorumlog.command.compat.TransactionCommands;
+import io.quorumlog.command.log.AppendCommands;
+import io.quorumlog.command.log.ReadCommand;
 
-/**
- * What client libraries have asked of a connection: RESP3, a MULTI, subscriptions. These decide which commands the
- * connection may use, and how some are answered. All commands come here but those that a session carries out itself.
- */
-final class LibraryCommands {
-    private final long connectionId;
-    private final ReplicatedLog log;
-    private final Replies replies;
-    private final Login login;
-    private final Transaction transaction = new Transaction();
-    private final Subscriptions subscriptions = new Subscriptions();
-    private boolean isRestricted;
-    private boolean isLibrary;
-    private boolean isSentinels;
-    private boolean hasSentClient;
+/** Applies the checks that all commands share, and calls the handler. */
+final class CommandDispatcher {
+    private CommandDispatcher() {}
 
-    LibraryCommands(final long connectionId, final ReplicatedLog log, final Replies replies, final Login login) {
-        this.connectionId = connectionId;
-        this.log = log;
-        this.replies = replies;
-        this.login = login;
-    }
-
-    /** Whether there are commands that may not be used. */
-    boolean isRestricted() {
-        return isRestricted;
-    }
-
-    /** Why a command may not be used on this connection now; null if it may. */
-    String restriction(final Command command) {
-        if (!isRestricted) {
-            return null;
+    /** @param command null if the request names none */
+    static Outcome dispatch(final Command command, final Request request, final CommandContext context) {
+        if (command != null && command.is(CommandFlag.PIPELINED) && refusal(command, request, context) == null) {
+            return run(command, request, context);
         }
-        final String refusal = transaction.refusal(command);
-        return refusal == null && isSubscriberInResp2() ? Subscriptions.refusal(command) : refusal;
+        // All other commands wait for earlier replies, so that a read after an append sees the entry.
+        final Outcome turn = context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        final String refusal = refusal(command, request, context);
+        if (refusal != null) {
+            return context.fail(refusal);
+        }
+        final Outcome outcome = run(command, request, context);
+        if (outcome == Outcome.TAKEN) {
+            context.onSent(command);
+        }
+        return outcome;
     }
 
-    /** @param lastLeaderId who led last, as far as this node knows */
-    void run(final Command command, final Request request, final int lastLeaderId) {
-        isLibrary |= command == Command.HELLO
-                || command == Command.CLIENT
-                || command == Command.INFO
-                || command == Command.ROLE;
-        hasSentClient |= command == Command.CLIENT;
-        isSentinels |= command == Command.SENTINEL;
-        switch (command) {
-            case HELLO -> Hello.run(request, connectionId, log, replies, login, redisMode());
-            case INFO -> replies.bulk(StatusReport.info(log, request, redisMode()));
-            case AUTH -> login.auth(request, replies);
-            case MULTI, EXEC, DISCARD, WATCH, UNWATCH -> transaction.run(command, replies);
+    /** The error for a request that may not run, whatever its arguments say; null if it may. */
+    static String refusal(final Command command, final Request request, final CommandContext context) {
+        if (context.isInTransaction() && (command == null || !command.is(CommandFlag.ALLOWED_IN_MULTI))) {
+            return TransactionCommands.NOT_RUN;
+        }
+        if (context.isResp2Subscriber() && (command == null || !command.is(CommandFlag.ALLOWED_WHEN_SUBSCRIBED))) {
+            return Subscriptions.RESTRICTED;
+        }
+        if (command == null) {
+            return Errors.unknownCommand(request);
+        }
+        return command.takes(request.argumentCount())
+                ? context.auth().refusal(command, request.argumentCount())
+                : Errors.wrongNumberOfArguments(command);
+    }
+
+    /** Starts the reply to a request whose text is too long to buffer. */
+    static void beginLongText(final Request request, final CommandContext context, final LongText text) {
+        final String refusal = refusal(request.command(), request, context);
+        if (refusal == null) {
+            ConnectionCommands.beginEcho(context);
+            text.answer(request.argumentLength(1));
+        } else {
+            context.replies().error(refusal);
+            text.skip(request.argumentLength(1));
+        }
+    }
+
+    /** Whether a library uses the connection to discover the leader, and not because this node is the leader. */
+    static boolean isForDiscovery(final CommandContext context) {
+        return context.hasSent(Command.SENTINEL) || context.isSubscriber();
+    }
+
+    private static Outcome run(final Command command, final Request request, final CommandContext context) {
+        return switch (command) {
+            case APPEND -> AppendCommands.append(request, context);
+            case APPENDIF -> AppendCommands.appendIf(request, context);
+            case LAST -> AppendCommands.last(context);
+            case READ -> ReadCommand.read(request, context);
+            case TAIL -> ReadCommand.tail(request, context);
+            case STATUS -> StatusCommands.status(request, context);
+            case INFO -> StatusCommands.info(request, context);
+            case LEADER -> StatusCommands.leader(context);
+            case MEMBERS -> StatusCommands.members(context);
+            case HELP -> StatusCommands.help(context);
+            case METRICS -> MetricsCommand.metrics(context);
+            case EVENTS -> EventsCommand.events(request, context);
+            case TRANSFER -> TransferCommand.transfer(request, context);
+            case TRIM -> ControlCommands.trim(request, context);
+            case LEVEL -> ControlCommands.level(request, context);
+            case PING -> ConnectionCommands.ping(request, context);
+            case ECHO -> ConnectionCommands.echo(request, context);
+            case AUTH -> ConnectionCommands.auth(request, context);
+            case CLIENT -> ConnectionCommands.client(request, context);
+            case SELECT -> ConnectionCommands.select(request, context);
+            case COMMAND -> ConnectionCommands.command(context);
+            case QUIT -> ConnectionCommands.quit(context);
+            case HELLO -> HelloCommand.hello(request, context);
+            case MULTI -> TransactionCommands.multi(context);
+            case EXEC -> TransactionCommands.exec(context);
+            case DISCARD -> TransactionCommands.discard(context);
+            case WATCH -> TransactionCommands.watch(context);
+            case UNWATCH -> context.ok();
+            case SENTINEL -> SentinelCommands.sentinel(request, context);
+            case ROLE -> SentinelCommands.role(context);
             case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->
-                subscriptions.run(command, request, lastLeaderId, log, replies);
-            case SENTINEL -> {
-                SentinelCommands.sentinel(request, log, replies);
-                if (SentinelCommands.asksForLeader(request)) {
-                    subscriptions.onLeaderNamed(log.reachableLeaderId());
-                }
-            }
-            case PING -> {
-                beginPong();
-                PlainCommands.ping(request, isSubscriberInResp2(), replies);
-            }
-            default -> PlainCommands.run(command, request, connectionId, log, replies);
-        }
-        isRestricted = transaction.isOpen() || isSubscriberInResp2();
-    }
-
-    /**
-     * Which of its two parts the node plays for this connection. StackExchange.Redis sends SENTINEL on every connection and
-     * then believes INFO; it sends CLIENT only on those for data.
-     */
-    private String redisMode() {
-        return isSentinels && !hasSentClient ? "sentinel" : "standalone";
-    }
-
-    /**
-     * Begins the answer to a PING. In RESP2 a subscriber gets an array, like each of its messages, because only the
-     * first word of it tells the answer from a message.
-     */
-    void beginPong() {
-        if (isSubscriberInResp2()) {
-            replies.arrayHeader(2);
-            replies.bulk("pong");
-        }
-    }
-
-    private boolean isSubscriberInResp2() {
-        return isSubscriber() && !replies.isResp3();
-    }
-
-    /**
-     * Whether this is a library's connection. Most libraries begin with a command that our own clients don't send.
-     */
-    boolean isLibrary() {
-        return isLibrary;
-    }
-
-    /** Whether the library uses this connection to learn who leads, and not because this node does. */
-    boolean isForSentinel() {
-        return isSentinels || isSubscriber();
-    }
-
-    boolean isSubscriber() {
-        return !subscriptions.isEmpty();
-    }
-
-    /** Tells a subscriber what has changed among the members. To be called when no reply is written in part. */
-    void tellNews() {
-        subscriptions.tell(log, replies);
+                Subscriptions.of(context).change(command, request);
+        };
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumlog.session;
 
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyOutput;
 import org.agrona.DirectBuffer;
 
 /**

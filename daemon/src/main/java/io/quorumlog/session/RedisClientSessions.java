@@ -1,12 +1,13 @@
 package io.quorumlog.session;
 
+import io.quorumlog.command.ReplicatedLog;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sessions of Redis libraries. A library takes {@code NOTLEADER} for an error like any other and goes on using the
+ * The sessions of Redis libraries. A library takes {@code NOTLEADER} for an error like any other and keeps using the
  * connection. So it would be refused for ever once this node has ceased to lead. Only a closed connection makes it look
  * for the leader.
  *
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * node may be cut off from the other members, but not from its clients. A connection that is made soon afterwards is
  * closed when it is refused, because a member that had not yet heard of the change may have sent the library here.
  */
-final class LibrarySessions {
+final class RedisClientSessions {
     /** Longer than the time in which a member may still name the old leader, and a library then connects. */
     private static final long LATE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -26,7 +27,7 @@ final class LibrarySessions {
     private boolean hasClosed;
     private long closedNs;
 
-    LibrarySessions(final ReplicatedLog log) {
+    RedisClientSessions(final ReplicatedLog log) {
         this.log = log;
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlog.session;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.command.ReplySlots;
 
 /**
  * The node's settings that concern sessions.
@@ -12,7 +13,7 @@ import io.quorumlog.codec.record.LogRecord;
  */
 public record SessionSettings(int maxEntryBytes, int maxPendingReplies, long transferTimeoutNs) {
     /**
-     * Some tens of milliseconds of the fastest pipeline. A request takes 17 bytes, so that a session costs at most 1.1
+     * Some tens of milliseconds of the fastest pipeline. A request takes 20 bytes, so that a session costs at most 1.3
      * MiB of slots. {@link ReplySlots} bounds what all sessions may cost.
      */
     public static final int DEFAULT_MAX_PENDING_REPLIES = 64 * 1024;

@@ -1,7 +1,15 @@
 package io.quorumlog.session;
 
-import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.AuthState;
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.NodeContext;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.ReplySlots;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.ErrorCounts;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,19 +24,15 @@ public final class Sessions {
 
     private final ReplicatedLog log;
     private final SessionSettings settings;
-    private final LostTerms lostTerms = new LostTerms();
-    private final Traffic traffic = new Traffic();
-    private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
+    private final NodeContext node;
     private final TailSweep tails = new TailSweep();
-    private final LogRecord view = new LogRecord();
-    private final ReadOptions readOptions = new ReadOptions();
 
     private final Subscribers subscribers;
-    private final LibrarySessions libraries;
+    private final RedisClientSessions libraries;
     /** In an order that does not depend on addresses in memory. */
     private final Set<ClientSession> open = new LinkedHashSet<>();
 
-    private Guard guard = Guard.NONE;
+    private AccessPolicy policy = AccessPolicy.OPEN;
     private ClientSession[] waiting = new ClientSession[16];
     private int waitingCount;
     private long openedTotal;
@@ -49,17 +53,19 @@ public final class Sessions {
     public Sessions(final ReplicatedLog log, final SessionSettings settings) {
         this.log = log;
         this.settings = settings;
-        this.subscribers = new Subscribers(log);
-        this.libraries = new LibrarySessions(log);
+        this.node = new NodeContext(log, settings.transferTimeoutNs());
+        this.subscribers = new Subscribers(node);
+        this.libraries = new RedisClientSessions(log);
     }
 
     /** A client has connected. Its connection calls {@link ClientSession#close} in the end. */
-    public ClientSession open(final ReplyOutput output, final Visitor visitor) {
+    public ClientSession open(final ReplyOutput output, final ClientInfo client) {
         openedTotal++;
-        final Login login = new Login(visitor, guard, log);
-        final ClientSession session = new ClientSession(this, log, output, settings, login, openedTotal);
+        final CommandContext context = new CommandContext(
+                node, openedTotal, new AuthState(client, policy), output, settings.maxPendingReplies());
+        final ClientSession session = new ClientSession(this, context, settings.maxEntryBytes());
         open.add(session);
-        if (guard.denies(visitor)) {
+        if (policy.denies(client)) {
             session.deny();
         }
         return session;
@@ -69,11 +75,11 @@ public final class Sessions {
      * Says who is served. To be called in each turn before any input is read, so that a change counts from then on for
      * connected clients, too. Costs next to nothing if there is none.
      */
-    public void guard(final Guard current) {
-        if (current != guard) {
-            guard = current;
+    public void setPolicy(final AccessPolicy current) {
+        if (current != policy) {
+            policy = current;
             // A copy: a connection that is closed at once leaves the set.
-            List.copyOf(open).forEach(session -> session.onGuard(current));
+            List.copyOf(open).forEach(session -> session.onPolicy(current));
         }
     }
 
@@ -108,7 +114,7 @@ public final class Sessions {
             }
         }
         if (haveMembersChanged) {
-            subscribers.tellNews();
+            subscribers.publishChanges();
         }
         libraries.onProgress();
     }
@@ -117,7 +123,7 @@ public final class Sessions {
     public long lowestIndexBeingWritten() {
         long lowest = Long.MAX_VALUE;
         for (int i = 0; i < waitingCount; i++) {
-            lowest = Math.min(lowest, waiting[i].indexBeingWritten());
+            lowest = Math.min(lowest, waiting[i].pinnedIndex());
         }
         return lowest;
     }
@@ -129,7 +135,7 @@ public final class Sessions {
      */
     public void cutOffReaders(final long index, final boolean isUrgent) {
         for (int i = waitingCount - 1; i >= 0; i--) {
-            if (waiting[i].indexBeingWritten() < index) {
+            if (waiting[i].pinnedIndex() < index) {
                 waiting[i].output().cutOff(isUrgent); // then the last one, which has had its turn, is in its place
             }
         }
@@ -147,47 +153,30 @@ public final class Sessions {
 
     /** Entries whose index was answered, since the node started. */
     public long appendsTotal() {
-        return traffic.appends();
+        return node.traffic().appends();
     }
 
     /** READ, TAIL and LAST requests taken, since the node started. */
     public long readsTotal() {
-        return traffic.reads();
+        return node.traffic().reads();
     }
 
     /** Replies with an error since the node started, in the order of {@link ErrorCounts#CODES}. */
     public long[] errorsTotal() {
-        return traffic.errors().copy();
+        return node.traffic().errors().copy();
     }
 
     Subscribers subscribers() {
         return subscribers;
     }
 
-    LibrarySessions libraries() {
+    RedisClientSessions libraries() {
         return libraries;
-    }
-
-    LostTerms lostTerms() {
-        return lostTerms;
-    }
-
-    Traffic traffic() {
-        return traffic;
     }
 
     /** What all sessions have taken for pending replies. */
     ReplySlots slots() {
-        return slots;
-    }
-
-    LogRecord view() {
-        return view;
-    }
-
-    /** The options of the READ that is being parsed. */
-    ReadOptions readOptions() {
-        return readOptions;
+        return node.slots();
     }
 
     /** To be called when a session may have begun or ceased to wait, or has another deadline. */
@@ -204,7 +193,7 @@ public final class Sessions {
             waiting[waitingCount++] = session;
         }
         deadlineNs = Math.min(deadlineNs, session.deadlineNs());
-        isTextAwaited |= session.awaitsText();
+        isTextAwaited |= session.awaitsOtherThread();
     }
 
     void onClose(final ClientSession session) {
@@ -246,7 +235,7 @@ public final class Sessions {
                 || transferring != seenTransferring
                 || event != seenEvent;
         if (seenRole == RoleKind.LEADER && (role != RoleKind.LEADER || term != seenTerm)) {
-            lostTerms.sinceNs(seenTerm, log.nowNs());
+            node.lostTerms().sinceNs(seenTerm, log.nowNs());
         }
         if (seenRole == RoleKind.LEADER && role != RoleKind.LEADER) {
             libraries.onLeadershipLost();

@@ -1,5 +1,7 @@
 package io.quorumlog.session;
 
+import io.quorumlog.command.NodeContext;
+import io.quorumlog.command.ReplicatedLog;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,16 +11,17 @@ import java.util.Set;
  * allocates only then.
  */
 final class Subscribers {
+    private final NodeContext node;
     private final ReplicatedLog log;
     /** In an order that does not depend on addresses in memory. */
     private final Set<ClientSession> all = new LinkedHashSet<>();
 
     private int seenLeaderId;
     private long seenConnected;
-    private int lastLeaderId;
 
-    Subscribers(final ReplicatedLog log) {
-        this.log = log;
+    Subscribers(final NodeContext node) {
+        this.node = node;
+        this.log = node.log();
     }
 
     void add(final ClientSession session) {
@@ -33,11 +36,6 @@ final class Subscribers {
         return all.size();
     }
 
-    /** Id of the leader, or of the last one while there is none; 0 if none was ever known. */
-    int lastLeaderId() {
-        return lastLeaderId;
-    }
-
     /** Whether the leader or the connected members have changed since the last call. To be called in each turn. */
     boolean haveMembersChanged() {
         final int leaderId = log.reachableLeaderId();
@@ -45,12 +43,12 @@ final class Subscribers {
         final boolean changed = leaderId != seenLeaderId || connected != seenConnected;
         seenLeaderId = leaderId;
         seenConnected = connected;
-        lastLeaderId = leaderId == 0 ? lastLeaderId : leaderId;
+        node.onLeader(leaderId);
         return changed;
     }
 
-    void tellNews() {
+    void publishChanges() {
         // A copy: a connection that can't be written to may be closed.
-        List.copyOf(all).forEach(ClientSession::tellNews);
+        List.copyOf(all).forEach(ClientSession::publishChanges);
     }
 }

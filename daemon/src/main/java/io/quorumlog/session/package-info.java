@@ -1,15 +1,11 @@
 /**
- * Client sessions: what a client asked and which replies it still gets, from parsed requests to bytes. Free of I/O,
- * clocks and threads.
+ * Client sessions: the protocol state of each connection, from parsed requests to reply bytes. No I/O, clocks or threads.
  *
- * <p>A {@link io.quorumlog.session.ClientSession} takes a connection's bytes and answers on a
- * {@link io.quorumlog.session.ReplyOutput}. {@link io.quorumlog.session.Sessions} calls the sessions that wait when
- * something has changed for which they may wait. Replies are always in request order. APPEND, APPENDIF and LAST take a
- * slot in a ring ({@code PendingReplies}) and are answered when their outcome is known. Every other command stays
- * unconsumed until the ring is empty, and is run only then. So answers wait in one place only, and none can overtake
- * another.
+ * <p>A {@link io.quorumlog.session.ClientSession} takes a connection's bytes, and {@code CommandDispatcher} calls the handler
+ * for each request. {@link io.quorumlog.session.Sessions} resumes the waiting sessions when the node makes progress.
  *
- * <p>All that a command can ask of the node is {@link io.quorumlog.session.ReplicatedLog}. A session never remembers
- * who leads: it asks when it must answer, and derives the outcome of an append from commit index and term alone.
+ * <p>Replies are always in request order. A pipelined command takes a slot in a ring and is answered when its outcome is known.
+ * Every other command stays unconsumed until the ring is empty. So replies wait in one place only, and none can overtake
+ * another. A session never remembers who leads: it derives the outcome of an append from the commit index and the term.
  */
 package io.quorumlog.session;

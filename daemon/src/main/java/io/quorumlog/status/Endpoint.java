@@ -1,14 +1,16 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where clients reach a member, as host and port, because client libraries want the two apart. An IPv6 address has no
  * brackets here.
  */
-record Endpoint(String host, String port) {
+public record Endpoint(String host, String port) {
     private static final Endpoint NOWHERE = new Endpoint("", "0");
 
-    /** @param address {@code host:port}; null or empty if it is not known, which gives an empty host and port 0 */
-    static Endpoint of(final String address) {
+    /** Parses {@code host:port}. Null or an empty string gives an empty host and port 0. */
+    public static Endpoint of(final @Nullable String address) {
         if (address == null || address.isEmpty()) {
             return NOWHERE;
         }

@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import java.util.List;
 
@@ -23,8 +23,8 @@ public final class ErrorCounts {
 
     private final long[] counts = new long[CODES.size()];
 
-    /** @param message beginning with its code */
-    void count(final String message) {
+    /** Counts an error, whose message begins with its code. */
+    public void count(final String message) {
         final int place = placeOf(message);
         assert place >= 0 : "an error of no known code: " + message;
         counts[Math.max(0, place)]++;
@@ -41,7 +41,7 @@ public final class ErrorCounts {
     }
 
     /** The counts, in the order of {@link #CODES}. */
-    long[] copy() {
+    public long[] copy() {
         return counts.clone();
     }
 }

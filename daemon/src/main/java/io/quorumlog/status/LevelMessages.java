@@ -1,12 +1,13 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import io.quorumlog.codec.record.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Says why the cluster's {@link Level} is what it is, and what raises it. */
-public final class LevelWords {
-    private LevelWords() {}
+public final class LevelMessages {
+    private LevelMessages() {}
 
     /**
      * What an operator must do about a member that does not agree to a level.
@@ -19,8 +20,8 @@ public final class LevelWords {
                 : "start the newer program there";
     }
 
-    /** The highest level that all connected members speak, this node among them. */
-    static int spokenByConnected(final NodeStatus status) {
+    /** The highest level that all connected members support, including this node. */
+    public static int supportedByConnected(final NodeStatus status) {
         return status.members().stream()
                 .filter(NodeStatus.Member::connected)
                 .mapToInt(NodeStatus.Member::speaks)
@@ -29,7 +30,7 @@ public final class LevelWords {
     }
 
     /** The error for a command that needs a higher level than the cluster's. */
-    static String tooLow(final NodeStatus status, final String command, final int needed) {
+    public static String tooLow(final NodeStatus status, final String command, final int needed) {
         return "ERR the cluster is of level " + status.level().now() + ", " + command + " needs " + needed + ": "
                 + obstacle(status, needed);
     }
@@ -53,7 +54,7 @@ public final class LevelWords {
     }
 
     /** Why the level can't be raised to another one; null if it can. */
-    static String refusal(final NodeStatus status, final long wanted) {
+    public static @Nullable String refusal(final NodeStatus status, final long wanted) {
         if (wanted > Level.NEWEST) {
             return "ERR this program knows levels 1 to " + Level.NEWEST + ", not " + wanted;
         }
@@ -71,7 +72,8 @@ public final class LevelWords {
         return member.connected() && member.speaks() < level;
     }
 
-    private static NodeStatus.Member first(final NodeStatus status, final Predicate<NodeStatus.Member> wanted) {
+    private static NodeStatus.@Nullable Member first(
+            final NodeStatus status, final Predicate<NodeStatus.Member> wanted) {
         return status.members().stream().filter(wanted).findFirst().orElse(null);
     }
 

@@ -1,9 +1,10 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A picture of the node at one moment, for STATUS, LEADER and MEMBERS; made when asked for.
+ * A snapshot of the node, for STATUS, LEADER and MEMBERS; made when asked for.
  *
  * @param clusterId the same on all members and for ever; empty while this node does not know it
  * @param firstIndex 0 in a log that has never had an entry; one above {@code lastIndex} if all are trimmed
@@ -15,7 +16,7 @@ public record NodeStatus(
         long term,
         int votedFor,
         int leaderId,
-        String leaderAddress,
+        @Nullable String leaderAddress,
         long leaderContactMs,
         long uptimeMs,
         String durability,
@@ -36,11 +37,11 @@ public record NodeStatus(
         List<Member> members) {
     /** {@link #leaderContactMs} of a node that has never heard of a leader. */
     public static final long NEVER = -1;
-    /** A figure that only a leader knows, or that nobody knows now. */
+    /** A value that only a leader knows, or that is unknown now. */
     public static final long UNKNOWN = -1;
 
     /** The member of this id. */
-    Member member(final int id) {
+    public Member member(final int id) {
         return members.stream().filter(member -> member.id() == id).findFirst().orElseThrow();
     }
 
@@ -64,7 +65,7 @@ public record NodeStatus(
      * @param agreed the limits to which all members have consented
      * @param hasTrimmedData whether trimmed entries are still in this node's files
      * @param diskFreeBytes where the log is; {@link #UNKNOWN}
-     * @param keptFor why files are still there that may go; empty if none are
+     * @param keptFor what blocks the deletion of files; empty if nothing does
      */
     public record Retained(
             long bytes,
@@ -85,7 +86,7 @@ public record NodeStatus(
      * @param speaks the highest {@link io.quorumlog.codec.record.Level} to which it agreed when it was connected last; 0
      *     if it never was
      * @param supports the newest level of its version, whatever its {@code max-level} is
-     * @param encrypted whether the connection with it speaks TLS
+     * @param encrypted whether the connection to it uses TLS
      */
     public record Member(
             int id,

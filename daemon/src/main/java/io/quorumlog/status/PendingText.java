@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 /** A text that another thread writes. That thread wakes the log's thread when it has ended. */
 public interface PendingText {

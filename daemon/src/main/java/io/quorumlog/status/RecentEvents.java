@@ -1,8 +1,9 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has happened to a node's role, vote and connections since its start: the newest events, for EVENTS. One thread.
@@ -13,20 +14,22 @@ import java.util.List;
  * before it are still there hours later.
  */
 public final class RecentEvents {
-    static final int MOST = 512;
-    /** How many events the things are that a node without a majority does in turn, at most. */
+    public static final int MOST = 512;
+    /** The longest cycle of events that a node without a majority repeats. */
     private static final int LONGEST_CYCLE = 32;
 
     /**
+     * One event.
+     *
      * @param number from 1, in the order in which they happened
      * @param micros since 1970, by this machine's clock
      * @param isRepeat whether the text was among those shortly before
      */
-    record Event(long number, long micros, String text, boolean isRepeat) {}
+    public record Event(long number, long micros, String text, boolean isRepeat) {}
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private long last;
-    private List<Event> all = List.of();
+    private @Nullable List<Event> all = List.of();
 
     public void add(final long micros, final String text) {
         final boolean isRepeat = repeats(text);
@@ -62,12 +65,12 @@ public final class RecentEvents {
     }
 
     /** Number of the newest event; 0 before the first. */
-    long last() {
+    public long last() {
         return last;
     }
 
-    /** All that are kept, the oldest first. The list never changes, and everybody who asks before the next event shares it. */
-    List<Event> all() {
+    /** All that are kept, the oldest first. The list never changes, and all callers share it until the next event. */
+    public List<Event> all() {
         if (all == null) {
             all = List.copyOf(events);
         }

@@ -1,28 +1,28 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 /** What all sessions together have done since the node started. */
-final class Traffic {
+public final class Traffic {
     private long appends;
     private long reads;
     private final ErrorCounts errors = new ErrorCounts();
 
-    void countAppend() {
+    public void countAppend() {
         appends++;
     }
 
-    void countRead() {
+    public void countRead() {
         reads++;
     }
 
-    long appends() {
+    public long appends() {
         return appends;
     }
 
-    long reads() {
+    public long reads() {
         return reads;
     }
 
-    ErrorCounts errors() {
+    public ErrorCounts errors() {
         return errors;
     }
 }

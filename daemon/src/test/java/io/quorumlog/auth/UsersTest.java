@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.command.Permission;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,13 +16,13 @@ import org.junit.jupiter.api.Test;
 final class UsersTest {
     private static final Users.User APP = user("app", "old", "new");
     private static final Users.User GRAFANA = user("grafana", "secret");
-    private static final Users.User OPS = new Users.User("ops", Rank.ADMIN, List.of(), true);
+    private static final Users.User OPS = new Users.User("ops", Permission.ADMIN, List.of(), true);
     private final Users users = new Users(Map.of("app", APP, "grafana", GRAFANA, "ops", OPS));
 
     private static Users.User user(final String name, final String... passwords) {
         return new Users.User(
                 name,
-                Rank.APPEND,
+                Permission.APPEND,
                 List.of(passwords).stream()
                         .map(each -> Users.hash(each.getBytes(UTF_8)))
                         .toList(),
@@ -68,12 +69,12 @@ final class UsersTest {
         final Users certified = new Users(Map.of("ops", OPS));
         final Users none = new Users(Map.of());
 
-        assertFalse(new Guard(Guard.Anonymous.NONE, users, false).servesNobody());
-        assertTrue(new Guard(Guard.Anonymous.NONE, certified, false).servesNobody());
-        assertFalse(new Guard(Guard.Anonymous.NONE, certified, true).servesNobody());
-        assertTrue(new Guard(Guard.Anonymous.NONE, none, true).servesNobody());
-        assertFalse(new Guard(Guard.Anonymous.LOCAL, none, false).servesNobody());
-        assertTrue(new Guard(Guard.Anonymous.NONE, null, false).servesNobody());
-        assertFalse(new Guard(Guard.Anonymous.NONE, null, true).servesNobody());
+        assertFalse(new AccessPolicy(AccessPolicy.Anonymous.NONE, users, false).servesNobody());
+        assertTrue(new AccessPolicy(AccessPolicy.Anonymous.NONE, certified, false).servesNobody());
+        assertFalse(new AccessPolicy(AccessPolicy.Anonymous.NONE, certified, true).servesNobody());
+        assertTrue(new AccessPolicy(AccessPolicy.Anonymous.NONE, none, true).servesNobody());
+        assertFalse(new AccessPolicy(AccessPolicy.Anonymous.LOCAL, none, false).servesNobody());
+        assertTrue(new AccessPolicy(AccessPolicy.Anonymous.NONE, null, false).servesNobody());
+        assertFalse(new AccessPolicy(AccessPolicy.Anonymous.NONE, null, true).servesNobody());
     }
 }

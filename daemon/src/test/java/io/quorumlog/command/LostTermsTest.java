@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -26,7 +26,7 @@ class LostTermsTest {
     @Test
     void termThatIsForgottenWasLostBeforeTheOldestThatIsKept() {
         for (int term = 1; term <= 20; term++) {
-            terms.sinceNs(term, 100 * term);
+            terms.sinceNs(term, 100L * term);
         }
 
         assertEquals(1_300, terms.sinceNs(1, 9_000));

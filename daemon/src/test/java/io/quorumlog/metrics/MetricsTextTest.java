@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.session.ErrorCounts;
-import io.quorumlog.session.NodeStatus;
-import io.quorumlog.session.ReplyOutput;
+import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;

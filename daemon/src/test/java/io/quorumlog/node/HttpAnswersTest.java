@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.net.HttpPort;
-import io.quorumlog.session.NodeStatus;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.session.Guard;
+import io.quorumlog.auth.AccessPolicy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,7 +114,8 @@ final class NodeConfigTest {
         "--anonymous any,                   ANY",
         "--anonymous local,                 LOCAL",
     })
-    void whoHasSetAGuardLeavesNoDoorOpenByForgettingASecondSetting(final String flags, final Guard.Anonymous expected) {
+    void whoHasSetAGuardLeavesNoDoorOpenByForgettingASecondSetting(
+            final String flags, final AccessPolicy.Anonymous expected) {
         final NodeConfig config = parse(("--node-id 1 --cluster " + MEMBERS + " " + flags).split(" "));
 
         assertEquals(expected, config.clients().anonymous());

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.session.Rank;
-import io.quorumlog.session.Users;
+import io.quorumlog.auth.Users;
+import io.quorumlog.codec.command.Permission;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -65,17 +65,17 @@ final class UsersFileTest {
 
         assertEquals(
                 users(
-                        new Users.User("app", Rank.APPEND, List.of(ONE, TWO), false),
-                        new Users.User("grafana", Rank.READ, List.of(TWO), false),
-                        new Users.User("ops", Rank.ADMIN, List.of(), true),
-                        new Users.User("both", Rank.ADMIN, List.of(ONE), true)),
+                        new Users.User("app", Permission.APPEND, List.of(ONE, TWO), false),
+                        new Users.User("grafana", Permission.READ, List.of(TWO), false),
+                        new Users.User("ops", Permission.ADMIN, List.of(), true),
+                        new Users.User("both", Permission.ADMIN, List.of(ONE), true)),
                 read(text));
     }
 
     /** Files as editors on Windows leave them, and hashes as PowerShell and {@code sha256sum} print them. */
     @Test
     void filesAreTakenAsPeopleHaveThem() throws IOException {
-        final Users expected = users(new Users.User("j\u00f6rg", Rank.READ, List.of(ONE), false));
+        final Users expected = users(new Users.User("j\u00f6rg", Permission.READ, List.of(ONE), false));
 
         for (final String text : List.of(
                 "\ufeffj\u00f6rg read " + ONE,
@@ -150,8 +150,8 @@ final class UsersFileTest {
     void nameWithASpaceIsWrittenInQuotes() throws IOException {
         assertEquals(
                 users(
-                        new Users.User("Doe, Jane", Rank.READ, List.of(), true),
-                        new Users.User("\"app\"", Rank.READ, List.of(), true)),
+                        new Users.User("Doe, Jane", Permission.READ, List.of(), true),
+                        new Users.User("\"app\"", Permission.READ, List.of(), true)),
                 read("\"Doe, Jane\" read certificate\n\"app\" read certificate\n"));
     }
 }

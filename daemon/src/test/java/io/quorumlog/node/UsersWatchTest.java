@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.LogCapture;
-import io.quorumlog.session.Guard;
-import io.quorumlog.session.Users;
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,10 +47,10 @@ final class UsersWatchTest {
     }
 
     private UsersWatch watch() {
-        return watch(Guard.Anonymous.NONE);
+        return watch(AccessPolicy.Anonymous.NONE);
     }
 
-    private UsersWatch watch(final Guard.Anonymous anonymous) {
+    private UsersWatch watch(final AccessPolicy.Anonymous anonymous) {
         return new UsersWatch(new NodeConfig.Clients(file, anonymous, false));
     }
 
@@ -85,7 +85,7 @@ final class UsersWatchTest {
     void nothingIsSaidOrMadeWhileNobodyChanges() throws IOException {
         write("app append " + HASH);
         final UsersWatch watch = watch();
-        final Guard guard = watch.guard();
+        final AccessPolicy guard = watch.guard();
 
         write("# a remark", "app\tappend " + HASH);
         lookTwice(watch);
@@ -98,7 +98,7 @@ final class UsersWatchTest {
     void wrongFileLeavesTheUsersAsTheyWereAndIsSaidOnce() throws IOException {
         write("app append " + HASH);
         final UsersWatch watch = watch();
-        final Guard guard = watch.guard();
+        final AccessPolicy guard = watch.guard();
 
         write("app append secret");
         lookTwice(watch);
@@ -151,13 +151,13 @@ final class UsersWatchTest {
                         + ": holds no user, so nobody could log in; a line is: name, read or append or admin, and"
                         + " the SHA-256 of the password",
                 assertThrows(ConfigException.class, this::watch).getMessage());
-        assertEquals(Set.of(), names(watch(Guard.Anonymous.LOCAL)));
+        assertEquals(Set.of(), names(watch(AccessPolicy.Anonymous.LOCAL)));
 
         write("ops admin certificate");
         assertEquals(
                 "users=" + file + ": nobody could log in: all users are known by certificates, which takes tls-ca, and"
                         + " tls-clients=both or only",
                 assertThrows(ConfigException.class, this::watch).getMessage());
-        assertEquals(Set.of("ops"), names(watch(Guard.Anonymous.ANY)));
+        assertEquals(Set.of("ops"), names(watch(AccessPolicy.Anonymous.ANY)));
     }
 }

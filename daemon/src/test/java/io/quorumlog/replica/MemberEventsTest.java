@@ -11,7 +11,7 @@ import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.RecentTexts;
+import io.quorumlog.status.RecentTexts;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -82,7 +82,7 @@ class MemberEventsTest {
                 "first commit term=5 index=4");
     }
 
-    // Refusals.
+    // Errors.
 
     private void refuse(final boolean preVote, final long term, final long lastIndex) {
         events.onVoteRequest(

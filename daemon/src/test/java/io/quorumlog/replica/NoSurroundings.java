@@ -2,7 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
-import io.quorumlog.session.PendingText;
+import io.quorumlog.status.PendingText;
 import java.util.ArrayList;
 import java.util.List;
 

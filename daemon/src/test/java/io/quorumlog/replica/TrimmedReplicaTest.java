@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.auth.ClientInfo;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
@@ -13,8 +15,6 @@ import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.session.ClientSession;
-import io.quorumlog.session.ReplyOutput;
-import io.quorumlog.session.Visitor;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
@@ -420,7 +420,7 @@ class TrimmedReplicaTest {
     private final class Client implements ReplyOutput {
         private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[MAX_CLAIM_BYTES]);
         private final StringBuilder queued = new StringBuilder();
-        private final ClientSession session = replica.sessions().open(this, new Visitor("client", true, null));
+        private final ClientSession session = replica.sessions().open(this, new ClientInfo("client", true, null));
         private boolean hasRoom = true;
         private boolean isWatched;
 

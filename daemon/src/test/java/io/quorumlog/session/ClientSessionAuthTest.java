@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.auth.Users;
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.status.ErrorCounts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -68,14 +74,14 @@ class ClientSessionAuthTest {
     private final Map<String, Users.User> users = new HashMap<>();
 
     ClientSessionAuthTest() {
-        user("reader", Rank.READ);
-        user("appender", Rank.APPEND);
-        user("admin", Rank.ADMIN);
-        guard(Guard.Anonymous.NONE);
+        user("reader", Permission.READ);
+        user("appender", Permission.APPEND);
+        user("admin", Permission.ADMIN);
+        guard(AccessPolicy.Anonymous.NONE);
     }
 
     /** A user whose password is his name backwards. */
-    private void user(final String name, final Rank rank) {
+    private void user(final String name, final Permission rank) {
         users.put(
                 name,
                 new Users.User(name, rank, List.of(Users.hash(password(name).getBytes(UTF_8))), false));
@@ -85,8 +91,8 @@ class ClientSessionAuthTest {
         return new StringBuilder(name).reverse().toString();
     }
 
-    private void guard(final Guard.Anonymous anonymous) {
-        sessions.guard(new Guard(anonymous, new Users(users), false));
+    private void guard(final AccessPolicy.Anonymous anonymous) {
+        sessions.setPolicy(new AccessPolicy(anonymous, new Users(users), false));
     }
 
     private FakeClient client() {
@@ -111,14 +117,14 @@ class ClientSessionAuthTest {
         assertEquals(List.of(Command.values()), all);
     }
 
-    private static Rank needed(final Command command, final int arguments) {
+    private static Permission needed(final Command command, final int arguments) {
         if (FOR_STRANGERS.contains(command)) {
-            return Rank.NONE;
+            return Permission.NONE;
         }
         if (FOR_ADMINS.contains(command) || command == Command.LEVEL && arguments == 1) {
-            return Rank.ADMIN;
+            return Permission.ADMIN;
         }
-        return FOR_APPENDERS.contains(command) ? Rank.APPEND : Rank.READ;
+        return FOR_APPENDERS.contains(command) ? Permission.APPEND : Permission.READ;
     }
 
     /** Requests with the command, of each number of arguments up to three that it takes. */
@@ -137,16 +143,16 @@ class ClientSessionAuthTest {
     @EnumSource(Command.class)
     void commandIsRefusedToWhomItIsNotForAndServedToTheOthers(final Command command) {
         for (final String line : requests(command)) {
-            final Rank needed = needed(command, line.split(" ").length - 1);
-            for (final Rank rank : Rank.values()) {
-                final FakeClient client = rank == Rank.NONE ? client() : client(nameOf(rank));
+            final Permission needed = needed(command, line.split(" ").length - 1);
+            for (final Permission rank : Permission.values()) {
+                final FakeClient client = rank == Permission.NONE ? client() : client(nameOf(rank));
                 final long last = log.lastIndex();
 
                 final String reply = client.line(line).turn().replies();
 
                 final String what = line + " of " + rank;
                 if (rank.compareTo(needed) >= 0) {
-                    final boolean isGreeting = line.equals("HELLO") && rank == Rank.NONE;
+                    final boolean isGreeting = line.equals("HELLO") && rank == Permission.NONE;
                     assertEquals(isGreeting, reply.startsWith("-NOAUTH"), what + ": " + reply);
                     assertFalse(reply.startsWith("-NOPERM"), what + ": " + reply);
                 } else {
@@ -158,12 +164,12 @@ class ClientSessionAuthTest {
         }
     }
 
-    private static String nameOf(final Rank rank) {
+    private static String nameOf(final Permission rank) {
         return List.of("", "reader", "appender", "admin").get(rank.ordinal());
     }
 
-    private static String refusal(final Command command, final Rank rank) {
-        return rank == Rank.NONE
+    private static String refusal(final Command command, final Permission rank) {
+        return rank == Permission.NONE
                 ? NOAUTH
                 : "-NOPERM this user has no permissions to run the '" + command.lowerCaseName() + "' command\r\n";
     }
@@ -176,15 +182,15 @@ class ClientSessionAuthTest {
             final FakeClient client = client("admin").line("APPEND in flight"); // keeps the connection open
             final String index = ":" + log.lastIndex() + "\r\n";
             final Users.User gone = users.remove("admin");
-            guard(Guard.Anonymous.NONE);
+            guard(AccessPolicy.Anonymous.NONE);
 
             final String reply = FakeLogs.commitAll(log, client.line(line));
 
-            if (needed(command, 0) != Rank.NONE) {
+            if (needed(command, 0) != Permission.NONE) {
                 assertEquals(index + NOAUTH, reply, line);
             }
             users.put("admin", gone);
-            guard(Guard.Anonymous.NONE);
+            guard(AccessPolicy.Anonymous.NONE);
         }
     }
 
@@ -246,8 +252,8 @@ class ClientSessionAuthTest {
     @Test
     void passwordAloneIsThatOfTheDefaultUser() {
         assertEquals(WRONGPASS, client().line("AUTH tluafed").replies());
-        user("default", Rank.READ);
-        guard(Guard.Anonymous.NONE);
+        user("default", Permission.READ);
+        guard(AccessPolicy.Anonymous.NONE);
 
         final FakeClient client = client().line("AUTH tluafed", "ECHO x");
 
@@ -260,14 +266,14 @@ class ClientSessionAuthTest {
         assertEquals(WRONGPASS.repeat(3) + NOAUTH, client.replies());
 
         final FakeClient reader = client("reader").line("AUTH admin x", "PING", "TRIM 1");
-        assertEquals(WRONGPASS + "+PONG\r\n" + refusal(Command.TRIM, Rank.READ), reader.replies());
+        assertEquals(WRONGPASS + "+PONG\r\n" + refusal(Command.TRIM, Permission.READ), reader.replies());
     }
 
     @Test
     void whoLogsInAnewIsWhoHeSaidLast() {
         final FakeClient client = client("admin").line("AUTH reader redaer", "LEVEL 2");
 
-        assertEquals("+OK\r\n" + refusal(Command.LEVEL, Rank.READ), client.replies());
+        assertEquals("+OK\r\n" + refusal(Command.LEVEL, Permission.READ), client.replies());
     }
 
     /** As clients do it that don't wait for an answer. */
@@ -316,7 +322,7 @@ class ClientSessionAuthTest {
 
     @Test
     void nodeWithoutUsersHasADefaultUserWithAnyPassword() {
-        sessions.guard(Guard.NONE);
+        sessions.setPolicy(AccessPolicy.OPEN);
         final FakeClient client = client().line("AUTH x", "AUTH default x", "AUTH me x", "PING");
 
         assertEquals(
@@ -330,22 +336,22 @@ class ClientSessionAuthTest {
 
     @Test
     void anonymousClientsMayDoAllWhereTheyAreServed() {
-        final Visitor neighbour = new Visitor("127.0.0.1:40000", true, null);
-        for (final Guard.Anonymous anonymous : Guard.Anonymous.values()) {
+        final ClientInfo neighbour = new ClientInfo("127.0.0.1:40000", true, null);
+        for (final AccessPolicy.Anonymous anonymous : AccessPolicy.Anonymous.values()) {
             guard(anonymous);
             final FakeClient near = new FakeClient(sessions, neighbour).line("LEVEL 2");
             final FakeClient far = client().line("LEVEL 2");
 
-            assertEquals(anonymous == Guard.Anonymous.NONE ? NOAUTH : ":3\r\n", near.replies(), anonymous::name);
-            assertEquals(anonymous == Guard.Anonymous.ANY ? ":3\r\n" : NOAUTH, far.replies(), anonymous::name);
+            assertEquals(anonymous == AccessPolicy.Anonymous.NONE ? NOAUTH : ":3\r\n", near.replies(), anonymous::name);
+            assertEquals(anonymous == AccessPolicy.Anonymous.ANY ? ":3\r\n" : NOAUTH, far.replies(), anonymous::name);
         }
     }
 
     @Test
     void whoCanNotBeKnownIsToldWhyAndDisconnected() {
-        sessions.guard(new Guard(Guard.Anonymous.LOCAL, null, false));
+        sessions.setPolicy(new AccessPolicy(AccessPolicy.Anonymous.LOCAL, null, false));
         final FakeClient far = client();
-        final FakeClient near = new FakeClient(sessions, new Visitor("[::1]:40000", true, null));
+        final FakeClient near = new FakeClient(sessions, new ClientInfo("[::1]:40000", true, null));
 
         assertTrue(far.session.isFinished());
         assertEquals(
@@ -358,11 +364,11 @@ class ClientSessionAuthTest {
 
     @Test
     void certificateIsAUserByItsName() {
-        users.put("ops", new Users.User("ops", Rank.APPEND, List.of(), true));
-        sessions.guard(new Guard(Guard.Anonymous.NONE, new Users(users), true));
+        users.put("ops", new Users.User("ops", Permission.APPEND, List.of(), true));
+        sessions.setPolicy(new AccessPolicy(AccessPolicy.Anonymous.NONE, new Users(users), true));
 
         assertEquals(
-                refusal(Command.TRIM, Rank.APPEND),
+                refusal(Command.TRIM, Permission.APPEND),
                 certified("ops").line("TRIM 1").replies());
         assertEquals(NOAUTH, certified("admin").line("TRIM 1").replies(), "he is known by a password only");
         assertEquals(NOAUTH, certified("stranger").line("TRIM 1").replies());
@@ -376,14 +382,14 @@ class ClientSessionAuthTest {
 
     @Test
     void anyValidCertificateWillDoWhereThereAreNoUsers() {
-        sessions.guard(new Guard(Guard.Anonymous.NONE, null, true));
+        sessions.setPolicy(new AccessPolicy(AccessPolicy.Anonymous.NONE, null, true));
 
         assertEquals(":1\r\n", certified("whoever").line("TRIM 1").replies());
         assertEquals(NOAUTH + WRONGPASS, client().line("PING", "AUTH default x").replies());
     }
 
     private FakeClient certified(final String name) {
-        return new FakeClient(sessions, new Visitor("10.0.0.8:40000", false, name));
+        return new FakeClient(sessions, new ClientInfo("10.0.0.8:40000", false, name));
     }
 
     // Users that change.
@@ -391,22 +397,23 @@ class ClientSessionAuthTest {
     @Test
     void rankThatHasChangedCountsFromTheNextCommandOn() {
         final FakeClient client = client("appender").line("APPEND x");
-        user("appender", Rank.READ);
-        guard(Guard.Anonymous.NONE);
+        user("appender", Permission.READ);
+        guard(AccessPolicy.Anonymous.NONE);
 
         client.line("APPEND y", "PING");
 
-        assertEquals(":2\r\n" + refusal(Command.APPEND, Rank.READ) + "+PONG\r\n", FakeLogs.commitAll(log, client));
-        user("appender", Rank.ADMIN);
-        guard(Guard.Anonymous.NONE);
+        assertEquals(
+                ":2\r\n" + refusal(Command.APPEND, Permission.READ) + "+PONG\r\n", FakeLogs.commitAll(log, client));
+        user("appender", Permission.ADMIN);
+        guard(AccessPolicy.Anonymous.NONE);
         assertEquals(":1\r\n", client.line("TRIM 1").replies());
     }
 
     @Test
     void connectionOutlivesTheChangeOfItsPassword() {
         final FakeClient client = client("reader");
-        users.put("reader", new Users.User("reader", Rank.READ, List.of(Users.hash(new byte[] {1})), false));
-        guard(Guard.Anonymous.NONE);
+        users.put("reader", new Users.User("reader", Permission.READ, List.of(Users.hash(new byte[] {1})), false));
+        guard(AccessPolicy.Anonymous.NONE);
 
         assertEquals("+PONG\r\n", client.line("PING").replies());
         assertEquals(
@@ -419,8 +426,8 @@ class ClientSessionAuthTest {
         final FakeClient client = client("appender").line("APPEND in flight");
         users.remove("appender");
 
-        guard(Guard.Anonymous.ANY);
-        guard(Guard.Anonymous.ANY);
+        guard(AccessPolicy.Anonymous.ANY);
+        guard(AccessPolicy.Anonymous.ANY);
 
         assertEquals(":2\r\n" + NOAUTH, FakeLogs.commitAll(log, client.line("TRIM 1")));
     }
@@ -436,7 +443,7 @@ class ClientSessionAuthTest {
         idle.output.whenReady = () -> woken.add("idle");
 
         users.remove("appender");
-        guard(Guard.Anonymous.NONE);
+        guard(AccessPolicy.Anonymous.NONE);
 
         assertEquals(List.of("idle"), woken);
         assertTrue(idle.session.isFinished());
@@ -448,16 +455,16 @@ class ClientSessionAuthTest {
 
     @Test
     void removedUserDoesNotBecomeTheUserOfItsCertificate() {
-        users.put("ops", new Users.User("ops", Rank.ADMIN, List.of(), true));
-        guard(Guard.Anonymous.NONE);
+        users.put("ops", new Users.User("ops", Permission.ADMIN, List.of(), true));
+        guard(AccessPolicy.Anonymous.NONE);
         final FakeClient client = certified("ops").line("AUTH reader redaer");
         client.replies();
 
         users.remove("reader");
-        guard(Guard.Anonymous.NONE);
+        guard(AccessPolicy.Anonymous.NONE);
 
         assertTrue(client.session.isFinished());
-        assertTrue(client.session.isStranger());
+        assertTrue(client.session.isUnauthenticated());
     }
 
     /** Else a removed user would read all that is ever appended. */
@@ -469,7 +476,7 @@ class ClientSessionAuthTest {
         assertFalse(client.session.isFinished());
 
         users.remove("reader");
-        guard(Guard.Anonymous.NONE);
+        guard(AccessPolicy.Anonymous.NONE);
         log.entry(1, "secret").commit(2).follows(2, 3);
 
         assertEquals(line.contains("BLOCK") ? "*0\r\n" : "", client.turn().allReplies());
@@ -486,7 +493,7 @@ class ClientSessionAuthTest {
         log.level = 2;
         final FakeClient admin = client("admin").line("TRIM 2", "LEVEL", "LEVEL 2", "TRANSFER 1", "TRANSFER 3");
         FakeLogs.commitAll(log, admin);
-        guard(Guard.Anonymous.ANY);
+        guard(AccessPolicy.Anonymous.ANY);
         client().line("TRIM 3").turn();
 
         final String place = " from " + SOMEBODY.address();
@@ -515,7 +522,7 @@ class ClientSessionAuthTest {
                 certified("nobody").line("AUTH reader redaer", "PING").session.isUnidentified());
         assertTrue(certified("nobody").line("HELLO 3").session.isUnidentified());
 
-        guard(Guard.Anonymous.ANY);
+        guard(AccessPolicy.Anonymous.ANY);
 
         assertTrue(certified("nobody").session.isUnidentified());
     }

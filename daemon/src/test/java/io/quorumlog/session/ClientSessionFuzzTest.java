@@ -3,6 +3,7 @@ package io.quorumlog.session;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.fuzz.FuzzRun;
 import io.quorumlog.fuzz.Requests;
 import java.nio.charset.StandardCharsets;

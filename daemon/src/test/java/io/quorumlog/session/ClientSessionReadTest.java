@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.EntryCursor;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.status.ErrorCounts;
 import org.junit.jupiter.api.Test;
 
 /** READ, TAIL and APPEND on a log whose oldest entries go, some of them while a client is being sent them. */

@@ -1,5 +1,7 @@
 package io.quorumlog.session;
 
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.command.ReplicatedLog;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -10,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class FakeClient {
     /** Who comes from elsewhere, and shows nothing. */
-    static final Visitor SOMEBODY = new Visitor("10.0.0.7:40000", false, null);
+    static final ClientInfo SOMEBODY = new ClientInfo("10.0.0.7:40000", false, null);
 
     private static final String CR_LF = "\r\n";
 
@@ -24,7 +26,7 @@ final class FakeClient {
         this(sessions, SOMEBODY);
     }
 
-    FakeClient(final Sessions sessions, final Visitor visitor) {
+    FakeClient(final Sessions sessions, final ClientInfo visitor) {
         this.sessions = sessions;
         this.session = sessions.open(output, visitor);
         output.whenReady = this::offer;

@@ -4,8 +4,12 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.status.RecentEvents;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -370,7 +374,7 @@ class FakeLog implements ReplicatedLog {
     }
 
     @Override
-    public void onDeed(final String deed, final String user, final String address) {
+    public void onAudit(final String deed, final String user, final String address) {
         deeds.add(deed + " by " + user + " from " + address);
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.session;
 
+import io.quorumlog.command.ReplyOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;

@@ -11,14 +11,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whose connection is closed when a node ceases to lead, and when. */
-class LibrarySessionsTest {
+class RedisClientSessionsTest {
     private static final String NOT_LEADER = "-NOTLEADER 3 [::1]:6503\r\n";
     private static final String SWITCH = "quorumlog ::1 6501 ::1 6503";
 
     private final FakeLog log = new FakeLog();
     private final Sessions sessions = FakeClient.sessions(log);
 
-    LibrarySessionsTest() {
+    RedisClientSessionsTest() {
         sessions.onProgress();
     }
 

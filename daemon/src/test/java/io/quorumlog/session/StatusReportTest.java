@@ -2,6 +2,7 @@ package io.quorumlog.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.status.NodeStatus;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {

@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.status;
 
 import java.util.List;
 

@@ -1,191 +1,155 @@
-package io.quorumlog.session;
+package io.quorumlog.codec.command;
 
-import io.quorumlog.codec.server.Request;
-import io.quorumlog.codec.server.RespLimits;
-import java.nio.charset.StandardCharsets;
+import static io.quorumlog.codec.command.CommandFlag.ADMIN_WITH_ARGUMENT;
+import static io.quorumlog.codec.command.CommandFlag.ALLOWED_IN_MULTI;
+import static io.quorumlog.codec.command.CommandFlag.ALLOWED_WHEN_SUBSCRIBED;
+import static io.quorumlog.codec.command.CommandFlag.ECHOES_TEXT;
+import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
+import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
+import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
+import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
+import static io.quorumlog.codec.command.CommandSpec.ANY;
+import static io.quorumlog.codec.command.CommandSpec.arguments;
+
 import java.util.Locale;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** The table of commands: name, how many arguments, who may use it and who serves it, and its line of HELP. */
-enum Command {
-    // A request's word is compared in this order, so the commands that come by the million are first.
-    APPEND(1, 1, Rank.APPEND, true, "payload", "adds an entry, answers its index once it is committed"),
-    APPENDIF(
-            2,
-            2,
-            Rank.APPEND,
-            true,
-            "last payload",
-            "the same, if the log's last client entry has index last (0: empty log)"),
-    READ(
-            1,
-            5,
-            Rank.READ,
-            false,
-            "from [COUNT n] [BLOCK ms]",
-            "committed entries from an index on; BLOCK waits for the first (0: ever)"),
-    TAIL(1, 1, Rank.READ, false, "from", "every entry from an index on, as it commits; the next request ends it"),
-    LAST(0, 0, Rank.READ, true, "", "index of the last committed client entry (0: none)"),
-    PING(0, 1, Rank.READ, false, "[text]", "PONG, or the text"),
-    ECHO(1, 1, Rank.READ, false, "text", "the text"),
-    STATUS(0, Command.ANY_NUMBER, Rank.READ, false, "[section ...]", "the node, its log, traffic and members"),
-    INFO(0, Command.ANY_NUMBER, Rank.READ, false, "[section ...]", "the same as STATUS"),
-    METRICS(0, 0, Rank.READ, false, "", "figures and histograms, in Prometheus' text format"),
-    LEADER(0, 0, Rank.READ, false, "", "id and client address of the leader"),
-    MEMBERS(0, 0, Rank.READ, false, "", "id, peer address, client address and role of each member"),
-    EVENTS(
-            0,
-            3,
-            Rank.READ,
-            false,
-            "[from] [BLOCK ms]",
-            "elections as this node saw them, and its connections: number, microseconds, text"),
-    TRANSFER(1, 1, Rank.ADMIN, true, "id", "hands leadership to a member, answers once that leads"),
-    TRIM(1, 1, Rank.ADMIN, true, "index", "drops all entries below an index, answers the first index that is left"),
-    LEVEL(
-            0,
-            1,
-            Rank.READ,
-            false,
-            "[n]",
-            "the cluster's level, and the highest that is possible now; n raises it, on the leader"),
-    HELP(0, 0, Rank.READ, false, "", "this text"),
-    COMMAND(0, Command.ANY_NUMBER, Rank.READ, false, "[DOCS ...]", "empty: for redis-cli"),
-    CLIENT(1, Command.ANY_NUMBER, Rank.READ, false, "SETNAME|SETINFO ...", "OK: for client libraries"),
-    SELECT(1, 1, Rank.READ, false, "0", "OK: for client libraries"),
-    AUTH(1, 2, Rank.NONE, false, "[user] password", "says who you are"),
-    QUIT(0, 0, Rank.NONE, false, "", "closes the connection"),
-    // Commands that client libraries send by themselves mean nothing to a person, and have no line of HELP.
-    HELLO(0, Command.ANY_NUMBER, Rank.NONE),
-    MULTI(0, 0),
-    EXEC(0, 0),
-    DISCARD(0, 0),
-    WATCH(1, Command.ANY_NUMBER),
-    UNWATCH(0, 0),
-    SENTINEL(1, Command.ANY_NUMBER),
-    ROLE(0, 0),
-    SUBSCRIBE(1, Command.ANY_NUMBER),
-    PSUBSCRIBE(1, Command.ANY_NUMBER),
-    UNSUBSCRIBE(0, Command.ANY_NUMBER),
-    PUNSUBSCRIBE(0, Command.ANY_NUMBER);
+/**
+ * The command table, in the order of HELP. To add a command, add a row here. The node's dispatcher then fails to compile
+ * until it names a handler.
+ */
+public enum Command {
+    APPEND(arguments(1, 1)
+            .endsWithPayload()
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, IN_CLI)
+            .help("payload", "adds an entry, answers its index once it is committed")),
+    APPENDIF(arguments(2, 2)
+            .first("last")
+            .endsWithPayload()
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, IN_CLI)
+            .help("last payload", "the same, if the log's last client entry has index last (0: empty log)")),
+    READ(arguments(1, 5)
+            .first("from")
+            .flags(IN_CLI)
+            .help(
+                    "from [COUNT n] [BLOCK ms]",
+                    "committed entries from an index on; BLOCK waits for the first (0: ever)")),
+    TAIL(arguments(1, 1)
+            .first("from")
+            .flags(IN_CLI)
+            .help("from", "every entry from an index on, as it commits; the next request ends it")),
+    LAST(arguments(0, 0)
+            .flags(LEADER_ONLY, PIPELINED, IN_CLI)
+            .help("", "index of the last committed client entry (0: none)")),
+    PING(arguments(0, 1).flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI).help("[text]", "PONG, or the text")),
+    ECHO(arguments(1, 1).flags(ECHOES_TEXT, IN_CLI).help("text", "the text")),
+    STATUS(arguments(0, ANY).flags(IN_CLI).help("[section ...]", "the node, its log, traffic and members")),
+    INFO(arguments(0, ANY).flags(IDENTIFIES_LIBRARY).help("[section ...]", "the same as STATUS")),
+    METRICS(arguments(0, 0).help("", "figures and histograms, in Prometheus' text format")),
+    LEADER(arguments(0, 0).flags(IN_CLI).help("", "id and client address of the leader")),
+    MEMBERS(arguments(0, 0).flags(IN_CLI).help("", "id, peer address, client address and role of each member")),
+    EVENTS(arguments(0, 3)
+            .first("from")
+            .help(
+                    "[from] [BLOCK ms]",
+                    "elections as this node saw them, and its connections: number, microseconds, text")),
+    TRANSFER(arguments(1, 1)
+            .first("id")
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, IN_CLI)
+            .help("id", "hands leadership to a member, answers once that leads")),
+    TRIM(arguments(1, 1)
+            .first("index")
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, IN_CLI)
+            .help("index", "drops all entries below an index, answers the first index that is left")),
+    LEVEL(arguments(0, 1)
+            .first("level")
+            .flags(ADMIN_WITH_ARGUMENT, IN_CLI)
+            .help("[n]", "the cluster's level, and the highest that is possible now; n raises it, on the leader")),
+    HELP(arguments(0, 0).flags(IN_CLI).help("", "this text")),
+    COMMAND(arguments(0, ANY).help("[DOCS ...]", "empty: for redis-cli")),
+    CLIENT(arguments(1, ANY).flags(IDENTIFIES_LIBRARY).help("SETNAME|SETINFO ...", "OK: for client libraries")),
+    SELECT(arguments(1, 1).first("index").help("0", "OK: for client libraries")),
+    AUTH(arguments(1, 2).needs(Permission.NONE).help("[user] password", "says who you are")),
+    QUIT(arguments(0, 0)
+            .needs(Permission.NONE)
+            .flags(ALLOWED_IN_MULTI, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
+            .help("", "closes the connection")),
 
-    private static final int ANY_NUMBER = RespLimits.MAX_ARGUMENTS;
-    private static final Command[] ALL = values();
+    // Only Redis libraries send these, so HELP leaves them out.
+    HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
+    MULTI(arguments(0, 0)),
+    EXEC(arguments(0, 0).flags(ALLOWED_IN_MULTI)),
+    DISCARD(arguments(0, 0).flags(ALLOWED_IN_MULTI)),
+    WATCH(arguments(1, ANY)),
+    UNWATCH(arguments(0, 0)),
+    SENTINEL(arguments(1, ANY)),
+    ROLE(arguments(0, 0).flags(IDENTIFIES_LIBRARY)),
+    SUBSCRIBE(arguments(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
+    PSUBSCRIBE(arguments(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
+    UNSUBSCRIBE(arguments(0, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
+    PUNSUBSCRIBE(arguments(0, ANY).flags(ALLOWED_WHEN_SUBSCRIBED));
+
     private static final int HELP_COLUMN = 36;
+    private static final CommandIndex INDEX = new CommandIndex(values());
 
-    private final byte[] word;
-    private final int fewest;
-    private final int most;
-    private final Rank rank;
-    private final boolean leaderOnly;
-    private final String arguments;
-    private final String help;
+    @SuppressWarnings("ImmutableEnumChecker") // Only its own row ever changes it.
+    private final CommandSpec spec;
 
-    Command(
-            final int fewest,
-            final int most,
-            final Rank rank,
-            final boolean leaderOnly,
-            final String arguments,
-            final String help) {
-        this.word = name().getBytes(StandardCharsets.US_ASCII);
-        this.fewest = fewest;
-        this.most = most;
-        this.rank = rank;
-        this.leaderOnly = leaderOnly;
-        this.arguments = arguments;
-        this.help = help;
+    Command(final CommandSpec spec) {
+        this.spec = spec;
     }
 
-    /** A command without a line of HELP, which any node serves. */
-    Command(final int fewest, final int most, final Rank rank) {
-        this(fewest, most, rank, false, "", null);
+    /** The command with this name, in any case; null if there is none. Does not allocate. */
+    public static @Nullable Command find(final DirectBuffer buffer, final int offset, final int length) {
+        return INDEX.find(buffer, offset, length);
     }
 
-    /** A command without a line of HELP, which any node serves to whoever may read. */
-    Command(final int fewest, final int most) {
-        this(fewest, most, Rank.READ);
+    public boolean is(final CommandFlag flag) {
+        return spec.flags.contains(flag);
     }
 
-    /** The command that a request names, or null. */
-    static Command find(final Request request) {
-        for (int i = 0; i < ALL.length; i++) {
-            if (request.argumentEqualsIgnoreCase(0, ALL[i].word)) {
-                return ALL[i];
-            }
-        }
-        return null;
+    /** Whether a request may have this many words, including the command's name. */
+    public boolean takes(final int wordCount) {
+        return wordCount - 1 >= spec.minArguments && wordCount - 1 <= spec.maxArguments;
     }
 
-    /** Whether a request may have this many arguments, the command word counted. */
-    boolean takes(final int argumentCount) {
-        return argumentCount - 1 >= fewest && argumentCount - 1 <= most;
+    /** What a request with this many words needs. */
+    public Permission permission(final int wordCount) {
+        return wordCount > 1 && is(ADMIN_WITH_ARGUMENT) ? Permission.ADMIN : spec.permission;
     }
 
-    /** Who may use it, whatever its arguments. */
-    Rank rank() {
-        return rank;
+    /** The position of the entry's payload, where the command's name is 0; 0 if it has none. */
+    public int payloadArgument() {
+        return spec.payloadArgument;
     }
 
-    /** Who may use it with so many arguments, the command word counted. */
-    Rank rank(final int argumentCount) {
-        return this == LEVEL && argumentCount > 1 ? Rank.ADMIN : rank;
+    /** What error messages call the argument at this position. */
+    public String argumentName(final int position) {
+        return position == 1 ? spec.firstArgument : "argument " + position;
     }
 
-    /** Name of an argument (the command word is 0) for an error. */
-    String argumentName(final int argument) {
-        if (argument == 1) {
-            switch (this) {
-                case READ, TAIL, EVENTS -> {
-                    return "from";
-                }
-                case APPENDIF -> {
-                    return "last";
-                }
-                case TRANSFER -> {
-                    return "id";
-                }
-                case SELECT, TRIM -> {
-                    return "index";
-                }
-                case LEVEL -> {
-                    return "level";
-                }
-                default -> {
-                    // The arguments of the other commands are words.
-                }
-            }
-        }
-        return "argument " + argument;
-    }
-
-    /** Which argument is an entry's payload; 0: none. */
-    int payloadArgument() {
-        return this == APPEND ? 1 : this == APPENDIF ? 2 : 0;
-    }
-
-    /** The command's name in errors. */
-    String lowerCaseName() {
+    public String lowerCaseName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** All lines of HELP, CR LF between them. */
-    static String helpText() {
+    /** The reply to HELP: one line per command, separated by CR LF. */
+    public static String helpText() {
         final StringBuilder text = new StringBuilder();
-        for (final Command command : ALL) {
-            if (command.help == null) {
-                continue;
+        for (final Command command : values()) {
+            if (!command.spec.help.isEmpty()) {
+                final String usage = (command.name() + ' ' + command.spec.syntax).strip() + ' ';
+                text.append(text.isEmpty() ? "" : "\r\n")
+                        .append(usage)
+                        .append(" ".repeat(Math.max(0, HELP_COLUMN - usage.length())))
+                        .append(command.spec.help)
+                        .append(command.is(LEADER_ONLY) ? " (leader)" : "");
             }
-            final int start = text.length();
-            text.append(command.name()).append(command.arguments.isEmpty() ? "" : " ");
-            text.append(command.arguments).append(' ');
-            while (text.length() - start < HELP_COLUMN) {
-                text.append(' ');
-            }
-            text.append(command.help)
-                    .append(command.leaderOnly ? " (leader)" : "")
-                    .append("\r\n");
         }
-        text.setLength(text.length() - 2);
         return text.toString();
     }
 }

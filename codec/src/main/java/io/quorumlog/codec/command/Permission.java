@@ -1,18 +1,18 @@
-package io.quorumlog.session;
+package io.quorumlog.codec.command;
 
-/** What a client may do, from little to much. Each rank may do what those before it may. */
-public enum Rank {
-    /** To say who it is. */
+/** What a client may do. Each permission includes the ones before it. */
+public enum Permission {
+    /** Only to log in. */
     NONE,
-    /** All that changes nothing. */
+    /** Everything that changes nothing. */
     READ,
     /** To append entries. */
     APPEND,
-    /** What concerns the whole cluster: its leader, its level, and which entries it keeps. */
+    /** To change the leader, the feature level, and which entries are retained. */
     ADMIN;
 
-    /** Whether who has this rank may do what takes another one. */
-    boolean covers(final Rank needed) {
-        return ordinal() >= needed.ordinal();
+    /** Whether this permission includes the required one. */
+    public boolean implies(final Permission required) {
+        return compareTo(required) >= 0;
     }
 }

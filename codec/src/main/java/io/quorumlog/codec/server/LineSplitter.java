@@ -6,6 +6,8 @@ import org.agrona.DirectBuffer;
 
 /** Cuts the line of an inline command into arguments. Blanks are spaces and tabs. */
 final class LineSplitter {
+    private static final int NONE = Integer.MAX_VALUE;
+
     private LineSplitter() {}
 
     /**
@@ -18,8 +20,8 @@ final class LineSplitter {
      */
     static void split(Request request, int lineEnd) {
         DirectBuffer buffer = request.buffer();
-        int restOfLine = RestOfLine.NONE;
-        int payload = RestOfLine.NONE;
+        int restOfLine = NONE;
+        int payload = NONE;
         int index = blanksEnd(buffer, request.start(), lineEnd);
         while (index < lineEnd) {
             int count = request.argumentCount();
@@ -27,8 +29,8 @@ final class LineSplitter {
             int end = last ? lineEnd : wordEnd(buffer, index, lineEnd);
             request.add(index - request.start(), end - index);
             if (count == 0) {
-                restOfLine = RestOfLine.argumentOf(request);
-                payload = RestOfLine.isText(request) ? RestOfLine.NONE : restOfLine;
+                payload = request.payloadArgument() == 0 ? NONE : request.payloadArgument();
+                restOfLine = request.echoesText() ? 1 : payload;
             }
             index = blanksEnd(buffer, end, lineEnd);
             if (count + 1 == payload && index < lineEnd) {

@@ -3,6 +3,8 @@ package io.quorumlog.codec.server;
 import static io.quorumlog.codec.server.RespLimits.MAX_ARGUMENTS;
 import static io.quorumlog.codec.server.RespLimits.MAX_ECHO_BYTES;
 
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -87,6 +89,22 @@ public final class Request {
     public boolean argumentEqualsIgnoreCase(int i, byte[] upperCaseAscii) {
         int length = argumentLength(i);
         return length == upperCaseAscii.length && startsWithIgnoreCase(argumentOffset(i), length, upperCaseAscii);
+    }
+
+    /** The command that the first word names; null if it is unknown. */
+    public Command command() {
+        return Command.find(buffer, argumentOffset(0), argumentLength(0));
+    }
+
+    boolean echoesText() {
+        Command command = command();
+        return command != null && command.is(CommandFlag.ECHOES_TEXT);
+    }
+
+    /** Where the command has an entry's payload; 0 if it has none. */
+    int payloadArgument() {
+        Command command = command();
+        return command == null ? 0 : command.payloadArgument();
     }
 
     /**

@@ -385,7 +385,7 @@ public final class RequestParser {
         int bodyStart = index + 1 - offset;
         if (number > LONG_TEXT_BYTES && argumentsLeft == 1 && request.argumentCount() == 1 && !skipping) {
             request.wrap(buffer, offset);
-            if (RestOfLine.isText(request)) {
+            if (request.echoesText()) {
                 request.add(bodyStart, number);
                 state = State.TEXT;
                 return index + 1;
@@ -455,8 +455,9 @@ public final class RequestParser {
     }
 
     private boolean payloadExceedsLimit() {
-        int payload = RestOfLine.payloadArgumentOf(request);
-        return payload != RestOfLine.NONE && request.argumentLength(payload) > maxPayloadBytes;
+        // A payload is the last argument. Its length is checked first, which spares most requests a lookup.
+        int last = request.argumentCount() - 1;
+        return last > 0 && request.argumentLength(last) > maxPayloadBytes && request.payloadArgument() == last;
     }
 
     // Inline commands: looked at when the line's end is there.
@@ -508,7 +509,7 @@ public final class RequestParser {
             state = State.FAILED;
             return failure;
         }
-        if (request.argumentCount() == 2 && request.argumentLength(1) > LONG_TEXT_BYTES && RestOfLine.isText(request)) {
+        if (request.argumentCount() == 2 && request.argumentLength(1) > LONG_TEXT_BYTES && request.echoesText()) {
             state = State.TEXT;
             consumed = request.argumentOffset(1) - offset;
             return Result.TEXT;

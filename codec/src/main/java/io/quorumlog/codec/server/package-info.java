@@ -8,6 +8,6 @@
  *
  * <p>This package deliberately does not know which commands exist, how many arguments they take and what they answer:
  * the daemon's sessions do. The one exception is where an inline command's rest-of-line argument begins
- * ({@code RestOfLine}), because without it a line cannot be cut into arguments.
+ * (from the command table), because without it a line cannot be cut into arguments.
  */
 package io.quorumlog.codec.server;

@@ -1,9 +1,9 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.session.ClientSession;
-import io.quorumlog.session.ReplyOutput;
-import io.quorumlog.session.Visitor;
 import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -58,7 +58,7 @@ final class SimConnection implements ReplyOutput {
         if (replica == null) {
             return false;
         }
-        session = replica.sessions().open(this, new Visitor("client", true, null));
+        session = replica.sessions().open(this, new ClientInfo("client", true, null));
         return true;
     }
 

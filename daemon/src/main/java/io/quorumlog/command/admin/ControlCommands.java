@@ -1,103 +1,106 @@
-package io.quorumlog.session;
+package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Completion;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.status.LevelMessages;
+import io.quorumlog.status.NodeStatus;
 
-/**
- * TRIM and LEVEL. For both, the leader appends an entry of the cluster's own, so that they count on all members. They are
- * rare, and allocate.
- */
-final class ClusterCommands {
-    /** What has become of a request. */
-    enum Outcome {
-        /** It is answered, or will be once its entry is committed. */
-        TAKEN,
-        NOT_LEADER,
-        /** It is to be run again later. */
-        NOT_NOW
-    }
+/** TRIM and LEVEL. The leader appends a control entry for each, so that it takes effect on all members. */
+public final class ControlCommands {
+    private ControlCommands() {}
 
-    private final ReplicatedLog log;
-    private final Replies replies;
-    private final PendingReplies pending;
-    private final Login login;
-
-    /** @param pending takes what waits for its commit; it has room whenever a request is run */
-    ClusterCommands(final ReplicatedLog log, final Replies replies, final PendingReplies pending, final Login login) {
-        this.log = log;
-        this.replies = replies;
-        this.pending = pending;
-        this.login = login;
-    }
-
-    Outcome run(final Command command, final Request request) {
-        if (command == Command.LEVEL && request.argumentCount() == 1) {
-            final NodeStatus status = log.status();
-            replies.arrayHeader(2);
-            replies.integer(status.level().now());
-            replies.integer(LevelWords.spokenByConnected(status));
-            return Outcome.TAKEN;
+    public static Outcome trim(final Request request, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (!log.isLeader() || !log.knowsWhatIsCommitted()) {
+            return notReady(context);
         }
-        if (!log.isLeader()) {
-            return Outcome.NOT_LEADER;
-        }
-        if (!log.knowsWhatIsCommitted()) {
-            return Outcome.NOT_NOW;
-        }
-        return command == Command.TRIM ? trim(request) : raiseLevel(request);
-    }
-
-    private Outcome trim(final Request request) {
         if (log.level() < Level.RETENTION) {
-            return refuse(LevelWords.tooLow(log.status(), "TRIM", Level.RETENTION));
+            return context.fail(LevelMessages.tooLow(log.status(), "TRIM", Level.RETENTION));
         }
         final long index = request.argumentAsLong(1);
-        final long most = log.commitIndex() + 1;
-        if (index < 1 || index > most) {
-            return refuse(Refusals.notInRange("index", request, 1, 1, most));
+        final long max = log.commitIndex() + 1;
+        if (index < 1 || index > max) {
+            return context.fail(Errors.notInRange("index", request, 1, 1, max));
         }
         if (index <= log.firstIndex()) {
-            replies.integer(log.firstIndex());
+            context.replies().integer(log.firstIndex());
             return Outcome.TAKEN;
         }
-        final long entry = log.trim(index);
-        if (entry > 0) {
-            pending.addTrim(entry, log.term());
-            login.sign("TRIM " + index);
-        }
-        return outcome(entry);
+        return awaitCommit(log.trim(index), Reply.FIRST_INDEX, "TRIM " + index, context);
     }
 
-    private Outcome raiseLevel(final Request request) {
+    public static Outcome level(final Request request, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (request.argumentCount() == 1) {
+            final NodeStatus status = log.status();
+            context.replies().arrayHeader(2);
+            context.replies().integer(status.level().now());
+            context.replies().integer(LevelMessages.supportedByConnected(status));
+            return Outcome.TAKEN;
+        }
+        if (!log.isLeader() || !log.knowsWhatIsCommitted()) {
+            return notReady(context);
+        }
         final long level = request.argumentAsLong(1);
         if (level < 1) {
-            return refuse(Refusals.notInRange("level", request, 1, 1, Level.NEWEST));
+            return context.fail(Errors.notInRange("level", request, 1, 1, Level.NEWEST));
         }
         final NodeStatus status = log.status();
         if (level == status.level().now()) {
-            replies.integer(status.level().index());
+            context.replies().integer(status.level().index());
             return Outcome.TAKEN;
         }
-        final String refusal = LevelWords.refusal(status, level);
-        if (refusal != null) {
-            return refuse(refusal);
-        }
-        final long entry = log.raiseLevel((int) level);
-        if (entry > 0) {
-            pending.addLevel(entry, log.term());
-            login.sign("LEVEL " + level);
-        }
-        return outcome(entry);
+        final String error = LevelMessages.refusal(status, level);
+        return error != null
+                ? context.fail(error)
+                : awaitCommit(log.raiseLevel((int) level), Reply.ENTRY_INDEX, "LEVEL " + level, context);
     }
 
-    private Outcome refuse(final String error) {
-        replies.error(error);
+    private static Outcome notReady(final CommandContext context) {
+        return context.log().isLeader() ? Outcome.AFTER_FIRST_COMMIT : context.redirect();
+    }
+
+    /** No earlier request is pending, so a slot is free. */
+    private static Outcome awaitCommit(
+            final long entry, final Reply reply, final String command, final CommandContext context) {
+        if (entry == ReplicatedLog.NOT_LEADER) {
+            return context.redirect();
+        }
+        if (entry == ReplicatedLog.NOT_NOW) {
+            return Outcome.AFTER_FIRST_COMMIT;
+        }
+        context.pending().add(reply, entry, context.log().term());
+        context.audit(command);
         return Outcome.TAKEN;
     }
 
-    private static Outcome outcome(final long entry) {
-        return entry == ReplicatedLog.NOT_LEADER
-                ? Outcome.NOT_LEADER
-                : entry == ReplicatedLog.NOT_NOW ? Outcome.NOT_NOW : Outcome.TAKEN;
+    private enum Reply implements Completion {
+        FIRST_INDEX,
+        ENTRY_INDEX;
+
+        @Override
+        public boolean complete(final PendingReplies slot, final CommandContext context) {
+            final Replies replies = context.replies();
+            switch (slot.fate(context)) {
+                case COMMITTED ->
+                    replies.integer(this == FIRST_INDEX ? context.log().firstIndex() : slot.number());
+                case REPLACED -> replies.notLeader(context.log());
+                case TRIMMED, UNCERTAIN ->
+                    replies.error(
+                            "UNCERTAIN leadership was lost before this was committed: it may or may not come into force;"
+                                    + " it does no harm to repeat it");
+                case OPEN -> {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 }

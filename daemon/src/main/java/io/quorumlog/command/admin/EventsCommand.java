@@ -1,89 +1,85 @@
-package io.quorumlog.session;
+package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReadOptions;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.status.RecentEvents;
 import java.util.List;
 
-/**
- * An EVENTS, from its request to its last event. It may have to wait for an event, or for its client to read: the reply
- * is written in pieces, because all clients together could ask for more than there is memory.
- */
-final class EventsReply {
-    private final ReplicatedLog log;
-    private final ReplyOutput output;
-    private final Replies replies;
-
+/** EVENTS. The reply is written in pieces, because all clients together could ask for more than fits in memory. */
+public final class EventsCommand implements ActiveCommand {
+    private final CommandContext context;
+    private final long from;
+    private final long blocksUntilNs;
+    private boolean isBlocked = true;
     private List<RecentEvents.Event> events = List.of();
     private int written;
-    private boolean isBlocked;
-    private boolean inputEnded;
-    private long from;
-    private long untilNs;
 
-    EventsReply(final ReplicatedLog log, final ReplyOutput output, final Replies replies) {
-        this.log = log;
-        this.output = output;
-        this.replies = replies;
+    private EventsCommand(final CommandContext context, final ReadOptions options) {
+        this.context = context;
+        this.from = Math.max(1, options.from());
+        this.blocksUntilNs = options.blocks() ? options.blocksUntilNs(context.arrivedNs()) : Long.MIN_VALUE;
     }
 
-    /**
-     * @param options where its arguments are held until this returns
-     * @param arrivedNs when the request came: from then on its time runs
-     */
-    void begin(final Request request, final ReadOptions options, final long arrivedNs) {
-        final String refusal = options.parseEvents(request);
-        if (refusal != null) {
-            replies.error(refusal);
-            return;
+    public static Outcome events(final Request request, final CommandContext context) {
+        final ReadOptions options = context.node().readOptions();
+        final String error = options.parseEvents(request);
+        if (error != null) {
+            return context.fail(error);
         }
-        from = Math.max(1, options.from());
-        isBlocked = true;
-        untilNs = options.blocks() ? options.blocksUntilNs(arrivedNs) : Long.MIN_VALUE;
-        goOn();
+        final EventsCommand command = new EventsCommand(context, options);
+        command.resume();
+        return context.continueWith(command);
     }
 
-    /** Whether it waits for an event. */
-    boolean isBlocked() {
-        return isBlocked;
-    }
-
-    /** Whether all is written. */
-    boolean isOver() {
-        return !isBlocked && written == events.size();
-    }
-
-    /** When {@link #goOn} must be called at the latest; {@link Long#MAX_VALUE}: never. */
-    long deadlineNs() {
-        return isBlocked ? untilNs : Long.MAX_VALUE;
-    }
-
-    /** The client has shut its sending side: it is not to wait any more. */
-    void onEndOfInput() {
-        inputEnded = true;
-    }
-
-    void goOn() {
-        if (isBlocked && (log.events().last() >= from || inputEnded || log.nowNs() >= untilNs)) {
+    @Override
+    public void resume() {
+        final ReplicatedLog log = context.log();
+        final Replies replies = context.replies();
+        if (isBlocked && (log.events().last() >= from || !context.mayBlock() || log.nowNs() >= blocksUntilNs)) {
             isBlocked = false;
-            final List<RecentEvents.Event> all = log.events().all();
-            int first = all.size();
-            while (first > 0 && all.get(first - 1).number() >= from) {
-                first--;
+            events = log.events().all();
+            written = events.size();
+            while (written > 0 && events.get(written - 1).number() >= from) {
+                written--;
             }
-            events = all;
-            written = first;
-            replies.arrayHeader(all.size() - first);
+            replies.arrayHeader(events.size() - written);
         }
-        while (written < events.size() && output.room() > 0) {
-            final RecentEvents.Event event = events.get(written);
+        while (written < events.size() && context.output().room() > 0) {
+            final RecentEvents.Event event = events.get(written++);
             replies.arrayHeader(3);
             replies.integer(event.number());
             replies.integer(event.micros());
             replies.bulk(event.text());
-            written++;
         }
-        if (isOver()) {
-            events = List.of();
-            written = 0;
-        }
+    }
+
+    @Override
+    public boolean isOver() {
+        return !isBlocked && written == events.size();
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return isBlocked;
+    }
+
+    @Override
+    public boolean isMidReply() {
+        return !isBlocked;
+    }
+
+    @Override
+    public boolean outlivesLeadership() {
+        return true;
+    }
+
+    @Override
+    public long deadlineNs() {
+        return isBlocked ? blocksUntilNs : Long.MAX_VALUE;
     }
 }

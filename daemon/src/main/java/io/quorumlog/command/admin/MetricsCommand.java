@@ -1,47 +1,55 @@
-package io.quorumlog.session;
+package io.quorumlog.command.admin;
 
-/**
- * A METRICS, from its request to its answer. The text is written only when the client has room for all of it, so that
- * none is kept for clients that don't read.
- */
-final class MetricsReply {
-    private final ReplicatedLog log;
-    private final ReplyOutput output;
-    private final Replies replies;
-    private PendingText text; // null: not asked for, or answered
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.status.PendingText;
+import org.jspecify.annotations.Nullable;
 
-    MetricsReply(final ReplicatedLog log, final ReplyOutput output, final Replies replies) {
-        this.log = log;
-        this.output = output;
-        this.replies = replies;
+/** METRICS. The text is produced only when the client has room for all of it, so none is kept for clients that don't read. */
+public final class MetricsCommand implements ActiveCommand {
+    private final CommandContext context;
+    private @Nullable PendingText text;
+    private boolean isOver;
+
+    private MetricsCommand(final CommandContext context) {
+        this.context = context;
     }
 
-    /** Whether a text is being written. */
-    boolean isAwaited() {
-        return text != null;
+    public static Outcome metrics(final CommandContext context) {
+        final MetricsCommand command = new MetricsCommand(context);
+        command.resume();
+        return context.continueWith(command);
     }
 
-    /** @return whether the request is answered; if not, this is to be called again when the node has made progress */
-    boolean answer() {
-        final int room = output.room();
+    @Override
+    public void resume() {
+        final int room = context.output().room();
         if (room == 0) {
             text = null;
-            return false;
+        } else if (room < ReplyOutput.MAX_CLAIM_BYTES) {
+            context.replies().error("ERR there is no memory for the metrics now: clients don't read their replies");
+            isOver = true;
+        } else {
+            if (text == null) {
+                text = context.log().metrics();
+            }
+            final byte[] bytes = text.bytes();
+            if (bytes != null) {
+                context.replies().bulk(bytes);
+                isOver = true;
+            }
         }
-        if (room < ReplyOutput.MAX_CLAIM_BYTES) {
-            text = null;
-            replies.error("ERR there is no memory for the metrics now: clients don't read their replies");
-            return true;
-        }
-        if (text == null) {
-            text = log.metrics();
-        }
-        final byte[] bytes = text.bytes();
-        if (bytes == null) {
-            return false;
-        }
-        text = null;
-        replies.bulk(bytes);
-        return true;
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    @Override
+    public boolean awaitsOtherThread() {
+        return text != null;
     }
 }

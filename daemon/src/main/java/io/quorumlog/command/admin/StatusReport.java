@@ -1,7 +1,11 @@
-package io.quorumlog.session;
+package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.Endpoint;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 
 /** The text of STATUS and INFO: {@code key:value} lines in sections, CR LF between them. */
@@ -41,7 +45,7 @@ final class StatusReport {
         final StatusReport report = ownSections(node, request);
         if (isWanted(request, SERVER)) {
             report.line().append("# Server");
-            report.key("redis_version").append(Hello.REDIS_VERSION);
+            report.key("redis_version").append(HelloCommand.REDIS_VERSION);
             report.key("redis_mode").append(redisMode);
         }
         if (isWanted(request, REPLICATION)) {
@@ -172,7 +176,7 @@ final class StatusReport {
         key("connected_slaves").append(0);
     }
 
-    /** A figure, or nothing where there is none: {@link NodeStatus#NEVER}, {@link NodeStatus#UNKNOWN}. */
+    /** A number, or nothing where there is none: {@link NodeStatus#NEVER}, {@link NodeStatus#UNKNOWN}. */
     private static String known(final long figure) {
         return figure < 0 ? "" : Long.toString(figure);
     }

@@ -1,73 +1,72 @@
-package io.quorumlog.session;
+package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
 
-/**
- * A TRANSFER, from its request to its answer. While the member may still take over, there is none: whoever is told of
- * an error takes it for certain that the leader stays.
- */
-final class Handover {
+/** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
+public final class TransferCommand implements ActiveCommand {
     private static final int MAX_MEMBER_ID = 65_535;
 
-    private final ReplicatedLog log;
-    private final Replies replies;
-    private final Login login;
-    private final long timeoutNs;
-    private int target;
-    private long untilNs;
+    private final CommandContext context;
+    private final int target;
+    private final long deadlineNs;
+    private boolean isOver;
 
-    /** @param timeoutNs how long an outcome is waited for, where this node is cut off from the others */
-    Handover(final ReplicatedLog log, final Replies replies, final Login login, final long timeoutNs) {
-        this.log = log;
-        this.replies = replies;
-        this.login = login;
-        this.timeoutNs = timeoutNs;
+    private TransferCommand(final CommandContext context, final int target) {
+        this.context = context;
+        this.target = target;
+        this.deadlineNs = context.log().nowNs() + context.node().transferTimeoutNs();
     }
 
-    /** @return false if the request is answered already */
-    boolean begin(final Request request) {
+    public static Outcome transfer(final Request request, final CommandContext context) {
+        final ReplicatedLog log = context.log();
         final long member = request.argumentAsLong(1);
         if (member < 1 || member > MAX_MEMBER_ID) {
-            replies.error(Refusals.notInRange("id", request, 1, 1, MAX_MEMBER_ID));
-            return false;
+            return context.fail(Errors.notInRange("id", request, 1, 1, MAX_MEMBER_ID));
         }
         if (!log.isLeader()) {
-            replies.notLeader(log);
-            return false;
+            context.replies().notLeader(log);
+            return Outcome.TAKEN;
         }
         if (log.leaderId() == member) {
-            replies.ok();
-            return false;
+            return context.ok();
         }
         final String refusal = log.transferTo((int) member);
         if (refusal != null) {
-            replies.error("ERR " + refusal);
-            return false;
+            return context.fail("ERR " + refusal);
         }
-        login.sign("TRANSFER " + member);
-        target = (int) member;
-        untilNs = log.nowNs() + timeoutNs;
-        return true;
+        context.audit("TRANSFER " + member);
+        return context.continueWith(new TransferCommand(context, (int) member));
     }
 
-    /** When {@link #answer} gives an answer at the latest. */
-    long deadlineNs() {
-        return untilNs;
-    }
-
-    /** @return whether there was an answer to be given */
-    boolean answer() {
+    @Override
+    public void resume() {
+        final ReplicatedLog log = context.log();
         final int leaderId = log.leaderId();
         if (leaderId == target) {
-            replies.ok();
+            context.replies().ok();
         } else if (!log.isTransferring() && leaderId != 0) {
             // The transfer is over: this node still leads, or another member was elected.
-            replies.error("ERR member " + target + " could not take over: member " + leaderId + " leads");
-        } else if (log.nowNs() >= untilNs) {
-            replies.error("UNCERTAIN it is not known yet whether member " + target + " takes over");
+            context.replies().error("ERR member " + target + " could not take over: member " + leaderId + " leads");
+        } else if (log.nowNs() >= deadlineNs) {
+            context.replies().error("UNCERTAIN it is not known yet whether member " + target + " takes over");
         } else {
-            return false;
+            return;
         }
-        return true;
+        isOver = true;
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    @Override
+    public long deadlineNs() {
+        return deadlineNs;
     }
 }

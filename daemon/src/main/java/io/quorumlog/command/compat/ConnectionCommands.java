@@ -1,98 +1,85 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.raft.Invariant;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The commands that any node answers at once, from its state at that moment. Those that describe the node allocate. */
-final class PlainCommands {
-    private static final byte[] SETNAME = ascii("SETNAME");
-    private static final byte[] SETINFO = ascii("SETINFO");
-    private static final byte[] ID = ascii("ID");
+/** The commands with which clients set up, test and end a connection. */
+public final class ConnectionCommands {
+    private static final byte[] SETNAME = "SETNAME".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SETINFO = "SETINFO".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ID = "ID".getBytes(StandardCharsets.US_ASCII);
 
-    private PlainCommands() {}
+    private ConnectionCommands() {}
 
-    /**
-     * @param request with a number of arguments that the command takes
-     * @param connectionId of the client's connection
-     */
-    static void run(
-            final Command command,
-            final Request request,
-            final long connectionId,
-            final ReplicatedLog log,
-            final Replies replies) {
-        switch (command) {
-            case ECHO -> replies.bulk(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
-            case STATUS -> replies.bulk(StatusReport.status(log, request));
-            case LEADER -> leader(log, replies);
-            case MEMBERS -> members(log, replies);
-            case HELP -> replies.bulk(Command.helpText());
-            case COMMAND -> replies.arrayHeader(0);
-            case CLIENT -> client(request, connectionId, replies);
-            case SELECT -> select(request, replies);
-            case ROLE -> SentinelCommands.role(log, replies);
-            default -> throw Invariant.impossible("a command that does more than to answer at once");
+    public static Outcome ping(final Request request, final CommandContext context) {
+        beginEcho(context);
+        if (request.argumentCount() > 1) {
+            return echo(request, context);
         }
-    }
-
-    /** @param isWithText whether the answer must be a text, though the request has none */
-    static void ping(final Request request, final boolean isWithText, final Replies replies) {
-        if (request.argumentCount() == 1) {
-            if (isWithText) {
-                replies.bulk("");
-            } else {
-                replies.pong();
-            }
+        if (context.isResp2Subscriber()) {
+            context.replies().bulk("");
         } else {
-            replies.bulk(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
+            context.replies().pong();
+        }
+        return Outcome.TAKEN;
+    }
+
+    /** Writes what precedes an echoed text. A RESP2 subscriber gets an array, whose first word tells it from a message. */
+    public static void beginEcho(final CommandContext context) {
+        if (context.isResp2Subscriber()) {
+            context.replies().arrayHeader(2);
+            context.replies().bulk("pong");
         }
     }
 
-    private static void client(final Request request, final long connectionId, final Replies replies) {
+    public static Outcome echo(final Request request, final CommandContext context) {
+        context.replies().bulk(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
+        return Outcome.TAKEN;
+    }
+
+    public static Outcome auth(final Request request, final CommandContext context) {
+        final String error = request.argumentCount() == 2
+                ? context.auth().logIn(request.argumentBytes(1))
+                : logIn(request, 1, context);
+        return error == null ? context.ok() : context.fail(error);
+    }
+
+    /** Logs in with the user name at a position and the password after it. Returns the error, or null on success. */
+    static @Nullable String logIn(final Request request, final int position, final CommandContext context) {
+        return context.auth()
+                .logIn(
+                        new String(request.argumentBytes(position), StandardCharsets.UTF_8),
+                        request.argumentBytes(position + 1));
+    }
+
+    public static Outcome client(final Request request, final CommandContext context) {
         if (request.argumentEqualsIgnoreCase(1, SETNAME) || request.argumentEqualsIgnoreCase(1, SETINFO)) {
-            replies.ok();
-        } else if (request.argumentEqualsIgnoreCase(1, ID)) {
-            replies.integer(connectionId);
-        } else {
-            replies.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
+            return context.ok();
         }
+        if (!request.argumentEqualsIgnoreCase(1, ID)) {
+            return context.fail("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
+        }
+        context.replies().integer(context.connectionId());
+        return Outcome.TAKEN;
     }
 
-    private static void select(final Request request, final Replies replies) {
-        if (request.argumentAsLong(1) == 0) {
-            replies.ok();
-        } else {
-            replies.error("ERR index must be 0, the only database, not '" + request.echo(1) + "'");
-        }
+    public static Outcome select(final Request request, final CommandContext context) {
+        return request.argumentAsLong(1) == 0
+                ? context.ok()
+                : context.fail("ERR index must be 0, the only database, not '" + request.echo(1) + "'");
     }
 
-    private static void leader(final ReplicatedLog log, final Replies replies) {
-        final int leaderId = log.leaderId();
-        final String address = leaderId == 0 ? null : log.clientAddress(leaderId);
-        if (address == null) {
-            replies.nullArray();
-            return;
-        }
-        replies.arrayHeader(2);
-        replies.integer(leaderId);
-        replies.bulk(address);
+    /** redis-cli asks for command documentation, and does without it. */
+    public static Outcome command(final CommandContext context) {
+        context.replies().arrayHeader(0);
+        return Outcome.TAKEN;
     }
 
-    private static void members(final ReplicatedLog log, final Replies replies) {
-        final List<NodeStatus.Member> members = log.status().members();
-        replies.arrayHeader(members.size());
-        for (final NodeStatus.Member member : members) {
-            replies.arrayHeader(4);
-            replies.integer(member.id());
-            replies.bulk(member.peerAddress());
-            replies.bulk(member.clientAddress());
-            replies.bulk(member.role());
-        }
-    }
-
-    private static byte[] ascii(final String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
+    public static Outcome quit(final CommandContext context) {
+        context.quit();
+        return context.ok();
     }
 }

@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
 /**
  * The patterns of PSUBSCRIBE, as Redis has them: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a-z]}, and {@code \}
@@ -13,7 +13,7 @@ final class GlobPattern {
         int p = 0;
         int t = 0;
         int star = NO_MATCH; // the last one met
-        int uncovered = 0; // where the text goes on behind what that star covers
+        int uncovered = 0; // where the text continues after what that star covers
         while (t < text.length) {
             final int next = p < pattern.length && pattern[p] != '*' ? one(pattern, p, text[t]) : NO_MATCH;
             if (next != NO_MATCH) {
@@ -36,7 +36,7 @@ final class GlobPattern {
     }
 
     /**
-     * Matches one character with the next element of the pattern. Returns where the pattern goes on behind that
+     * Matches one character with the next element of the pattern. Returns where the pattern continues after that
      * element, or {@link #NO_MATCH}.
      */
     private static int one(final byte[] pattern, final int p, final byte c) {
@@ -59,7 +59,7 @@ final class GlobPattern {
             final int low = unescaped(pattern, p);
             final boolean isRange = low + 2 < pattern.length && pattern[low + 1] == '-' && pattern[low + 2] != ']';
             final int high = isRange ? unescaped(pattern, low + 2) : low;
-            isFound |= pattern[low] <= c && c <= pattern[high] || pattern[high] <= c && c <= pattern[low];
+            isFound |= (pattern[low] <= c && c <= pattern[high]) || (pattern[high] <= c && c <= pattern[low]);
             p = high + 1;
         }
         return isFound == isNegated ? NO_MATCH : Math.min(p + 1, pattern.length);

@@ -1,53 +1,53 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Replies;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
-/**
- * HELLO, with which client libraries begin. It sets the version of RESP that the connection speaks from now on, and
- * describes the node. The reply has the form that Redis gives it, because some libraries give up when they don't find
- * what they expect. Allocates.
- */
-final class Hello {
+/** HELLO selects the RESP version and describes the node. The reply has Redis' form, because some libraries depend on it. */
+public final class HelloCommand {
+
     /**
      * The version of Redis that libraries are told; they decide by it what they may use. This version has everything
      * that they need here. It does not have the invalidation on which their caches rely from 7.4 on.
      */
-    static final String REDIS_VERSION = "7.0.0";
+    public static final String REDIS_VERSION = "7.0.0";
 
-    private static final String WHO_ARE_YOU =
+    private static final String NOT_AUTHENTICATED =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass>"
                     + " option can be used to authenticate the client and select the RESP protocol version at the same time";
 
     private static final byte[] AUTH = ascii("AUTH");
     private static final byte[] SETNAME = ascii("SETNAME");
 
-    private Hello() {}
+    private HelloCommand() {}
 
     /**
-     * Answers, and makes {@code replies} speak the version that is asked for. An error changes nothing.
-     *
-     * @param connectionId of the client's connection
-     * @param login what AUTH among the words changes
-     * @param mode {@code standalone} or {@code sentinel}
+     * Which of its two parts the node plays for this connection. StackExchange.Redis sends SENTINEL on every connection and then
+     * believes INFO; it sends CLIENT only on those for data.
      */
-    static void run(
-            final Request request,
-            final long connectionId,
-            final ReplicatedLog log,
-            final Replies replies,
-            final Login login,
-            final String mode) {
+    public static String redisMode(final CommandContext context) {
+        return context.hasSent(Command.SENTINEL) && !context.hasSent(Command.CLIENT) ? "sentinel" : "standalone";
+    }
+
+    /** An error changes nothing. */
+    public static Outcome hello(final Request request, final CommandContext context) {
+        final Replies replies = context.replies();
+
         final boolean namesVersion = request.argumentCount() > 1;
         final long version = namesVersion ? request.argumentAsLong(1) : replies.isResp3() ? 3 : 2;
         if (version != 2 && version != 3) {
-            replies.error("NOPROTO versions 2 and 3 of the protocol are spoken here, not '" + request.echo(1) + "'");
-            return;
+            return context.fail(
+                    "NOPROTO versions 2 and 3 of the protocol are spoken here, not '" + request.echo(1) + "'");
         }
-        final String refusal = refusal(request, login);
+        final String refusal = refusal(request, context);
         if (refusal != null) {
-            replies.error(refusal);
-            return;
+            return context.fail(refusal);
         }
         replies.speakResp3(version == 3);
         replies.mapHeader(7);
@@ -58,17 +58,18 @@ final class Hello {
         replies.bulk("proto");
         replies.integer(version);
         replies.bulk("id");
-        replies.integer(connectionId);
+        replies.integer(context.connectionId());
         replies.bulk("mode");
-        replies.bulk(mode);
+        replies.bulk(redisMode(context));
         replies.bulk("role");
-        replies.bulk(log.isLeader() ? "master" : "replica");
+        replies.bulk(context.log().isLeader() ? "master" : "replica");
         replies.bulk("modules");
         replies.arrayHeader(0);
+        return Outcome.TAKEN;
     }
 
-    /** Logs in, if that is among the words behind the version. @return why there is no greeting; null if there is one */
-    private static String refusal(final Request request, final Login login) {
+    /** Checks the options, and logs in if they include AUTH. Returns the error, or null. */
+    private static @Nullable String refusal(final Request request, final CommandContext context) {
         int auth = 0;
         int i = 2;
         while (i < request.argumentCount()) {
@@ -83,10 +84,10 @@ final class Hello {
                         + "' for 'hello': AUTH user password and SETNAME name are known";
             }
         }
-        final String refusal = auth == 0 ? null : login.logIn(request, auth + 1);
-        if (refusal == null && login.rank() == Rank.NONE) {
-            login.onRefused();
-            return WHO_ARE_YOU;
+        final String refusal = auth == 0 ? null : ConnectionCommands.logIn(request, auth + 1, context);
+        if (refusal == null && context.auth().permission() == Permission.NONE) {
+            context.auth().onRefused();
+            return NOT_AUTHENTICATED;
         }
         return refusal;
     }

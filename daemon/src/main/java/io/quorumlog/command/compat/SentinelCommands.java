@@ -1,17 +1,25 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.Endpoint;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * SENTINEL and ROLE, by which Redis libraries find the leader, and the next one after it. Each member plays two of the
- * parts that they know: it is a sentinel, and also the master or a slave. Allocates.
+ * SENTINEL and ROLE, with which Redis libraries discover the leader. To them, each member is both a Sentinel and the master
+ * or a replica. Allocates.
  */
-final class SentinelCommands {
+public final class SentinelCommands {
     /** The name by which libraries ask for the cluster. */
     static final String SERVICE = "quorumlog";
 
@@ -25,15 +33,30 @@ final class SentinelCommands {
 
     private SentinelCommands() {}
 
-    /** Whether a SENTINEL asks who leads: the answer to that may be worth a wait. */
-    static boolean asksForLeader(final Request request) {
-        final boolean isForOne =
-                request.argumentEqualsIgnoreCase(1, ADDRESS) || request.argumentEqualsIgnoreCase(1, MASTER);
-        return isForOne && request.argumentCount() == 3 && namesService(request)
-                || request.argumentEqualsIgnoreCase(1, MASTERS) && request.argumentCount() == 2;
+    /**
+     * Libraries ask for the leader as soon as its connection breaks, and some pause for a second if the reply names none. An
+     * election takes milliseconds, so the request waits for it.
+     */
+    public static Outcome sentinel(final Request request, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (asksForLeader(request)) {
+            if (log.reachableLeaderId() == 0 && log.nowNs() < context.leaderDeadlineNs()) {
+                return Outcome.AFTER_ELECTION;
+            }
+            Subscriptions.of(context).onLeaderNamed(log.reachableLeaderId());
+        }
+        answer(request, log, context.replies());
+        return Outcome.TAKEN;
     }
 
-    static void sentinel(final Request request, final ReplicatedLog log, final Replies replies) {
+    private static boolean asksForLeader(final Request request) {
+        final boolean isForOne =
+                request.argumentEqualsIgnoreCase(1, ADDRESS) || request.argumentEqualsIgnoreCase(1, MASTER);
+        return (isForOne && request.argumentCount() == 3 && namesService(request))
+                || (request.argumentEqualsIgnoreCase(1, MASTERS) && request.argumentCount() == 2);
+    }
+
+    private static void answer(final Request request, final ReplicatedLog log, final Replies replies) {
         final boolean isForAll = request.argumentEqualsIgnoreCase(1, MASTERS);
         final boolean isAddress = request.argumentEqualsIgnoreCase(1, ADDRESS);
         final boolean isMaster = request.argumentEqualsIgnoreCase(1, MASTER);
@@ -42,7 +65,7 @@ final class SentinelCommands {
         if (!isForAll && !isAddress && !isMaster && !isReplicas && !request.argumentEqualsIgnoreCase(1, SENTINELS)) {
             replies.error("ERR unknown subcommand '" + request.echo(1) + "' for 'sentinel'");
         } else if (request.argumentCount() != (isForAll ? 2 : 3)) {
-            replies.error(Refusals.wrongNumberOfArguments(Command.SENTINEL));
+            replies.error(Errors.wrongNumberOfArguments(Command.SENTINEL));
         } else if (isForAll) {
             masters(log, replies);
         } else if (isAddress) {
@@ -111,7 +134,7 @@ final class SentinelCommands {
         });
     }
 
-    // The fields: those that libraries read, and what says more to a person.
+    // The fields: those that libraries read, and some for operators.
 
     private static Map<String, String> masterFields(final NodeStatus status, final int leaderId) {
         final Map<String, String> fields = fields(SERVICE, status, status.member(leaderId), "master");
@@ -167,11 +190,13 @@ final class SentinelCommands {
 
     // ROLE.
 
-    static void role(final ReplicatedLog log, final Replies replies) {
+    public static Outcome role(final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        final Replies replies = context.replies();
         final NodeStatus status = log.status();
         if (status.role().equals(RoleKind.LEADER.toString())) {
             leaderRole(status, replies);
-            return;
+            return Outcome.TAKEN;
         }
         final int leaderId = log.reachableLeaderId();
         final Endpoint leader = Endpoint.of(leaderId == 0 ? null : log.clientAddress(leaderId));
@@ -181,6 +206,7 @@ final class SentinelCommands {
         replies.integer(Integer.parseInt(leader.port()));
         replies.bulk(leaderId == 0 ? "connect" : "connected");
         replies.integer(status.commitIndex());
+        return Outcome.TAKEN;
     }
 
     private static void leaderRole(final NodeStatus status, final Replies replies) {

@@ -1,10 +1,18 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.status.Endpoint;
+import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection has subscribed to: a Sentinel's messages of changes among the members, {@code +switch-master},
@@ -17,14 +25,19 @@ import java.util.List;
  * <p>Nothing is sent while no leader is known: libraries that hear of any change ask at once who leads, and some then
  * don't ask again for seconds. So the message that a member is down comes after the one that names its successor.
  */
-final class Subscriptions {
+public final class Subscriptions {
     /**
      * Most channels and patterns of a connection, twice as many as any library needs. With the length of a name this
      * bounds the memory that a connection can take here.
      */
-    static final int MOST = 32;
+    public static final int MOST = 32;
 
     static final int LONGEST_NAME_BYTES = 128;
+
+    /** The error for any other command from a RESP2 subscriber. */
+    public static final String RESTRICTED =
+            "ERR a subscriber can send only SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE, PING and QUIT,"
+                    + " unless it began with HELLO 3";
 
     private static final byte[] SWITCH_MASTER = ascii("+switch-master");
     private static final byte[] SLAVE = ascii("+slave");
@@ -38,24 +51,18 @@ final class Subscriptions {
 
     private long toldConnected;
 
-    boolean isEmpty() {
-        return channels.isEmpty() && patterns.isEmpty();
+    private final CommandContext context;
+
+    private Subscriptions(final CommandContext context) {
+        this.context = context;
     }
 
-    /** Why a subscriber can't use a command; null if it can. In RESP2 it could not tell the answer from a message. */
-    static String refusal(final Command command) {
-        if (command != null) {
-            switch (command) {
-                case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE, PING, QUIT -> {
-                    return null;
-                }
-                default -> {
-                    // Refused.
-                }
-            }
-        }
-        return "ERR a subscriber can send only SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE, PING and QUIT,"
-                + " unless it began with HELLO 3";
+    public static Subscriptions of(final CommandContext context) {
+        return context.state(Subscriptions.class, Subscriptions::new);
+    }
+
+    private boolean isEmpty() {
+        return channels.isEmpty() && patterns.isEmpty();
     }
 
     /** Notes the leader that was named to the client. That is the one that it knows when it subscribes. */
@@ -65,24 +72,20 @@ final class Subscriptions {
         }
     }
 
-    /** @param lastLeaderId who led last, as far as this node knows */
-    void run(
-            final Command command,
-            final Request request,
-            final int lastLeaderId,
-            final ReplicatedLog log,
-            final Replies replies) {
+    /** Runs one of the four commands that subscribe and unsubscribe. */
+    public Outcome change(final Command command, final Request request) {
+        final Replies replies = context.replies();
+
         final boolean areChannels = command == Command.SUBSCRIBE || command == Command.UNSUBSCRIBE;
         final List<byte[]> names = areChannels ? channels : patterns;
         final boolean adds = command == Command.SUBSCRIBE || command == Command.PSUBSCRIBE;
         final String refusal = refusal(request, adds);
         if (refusal != null) {
-            replies.error(refusal);
-            return;
+            return context.fail(refusal);
         }
         if (adds && isEmpty()) {
-            toldLeaderId = toldLeaderId == 0 ? lastLeaderId : toldLeaderId;
-            toldConnected = log.connectedMembers();
+            toldLeaderId = toldLeaderId == 0 ? context.node().lastLeaderId() : toldLeaderId;
+            toldConnected = context.log().connectedMembers();
         }
         final String word = command.lowerCaseName();
         if (request.argumentCount() == 1) {
@@ -96,9 +99,11 @@ final class Subscriptions {
             }
             answer(word, name, replies);
         }
+        context.setSubscriber(!isEmpty());
+        return Outcome.TAKEN;
     }
 
-    private String refusal(final Request request, final boolean adds) {
+    private @Nullable String refusal(final Request request, final boolean adds) {
         final int names = request.argumentCount() - 1 + (adds ? channels.size() + patterns.size() : 0);
         if (names > MOST) {
             return "ERR too many channels: a connection can subscribe to " + MOST;
@@ -121,7 +126,7 @@ final class Subscriptions {
         }
     }
 
-    private void answer(final String word, final byte[] name, final Replies replies) {
+    private void answer(final String word, final byte @Nullable [] name, final Replies replies) {
         replies.pushHeader(3);
         replies.bulk(word);
         if (name == null) {
@@ -134,11 +139,13 @@ final class Subscriptions {
 
     // Messages.
 
-    /** Tells what has changed. To be called when no reply is written in part. */
-    void tell(final ReplicatedLog log, final Replies replies) {
+    /** Sends a message for each change. Call it only between replies. */
+    public void publishChanges() {
+        final ReplicatedLog log = context.log();
+        final Replies replies = context.replies();
         final int leaderId = log.reachableLeaderId();
         final long connected = log.connectedMembers();
-        if (isEmpty() || leaderId == 0 || leaderId == toldLeaderId && connected == toldConnected) {
+        if (isEmpty() || leaderId == 0 || (leaderId == toldLeaderId && connected == toldConnected)) {
             return;
         }
         final NodeStatus status = log.status();

@@ -1,50 +1,44 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
 
 /**
- * MULTI, which is refused, and with it every command up to the one that ends it. Entries are appended one by one, so
- * otherwise the transaction of a client library would fail with its entries in the log.
+ * MULTI is refused, and so is every command until EXEC or DISCARD. Otherwise a library's transaction would fail with its
+ * entries in the log.
  */
-final class Transaction {
-    private boolean isOpen;
+public final class TransactionCommands {
+    /** The error for a command after MULTI. */
+    public static final String NOT_RUN =
+            "ERR not carried out: transactions are not supported, and MULTI came before; EXEC or DISCARD ends it";
 
-    /** Whether a MULTI waits for its end. */
-    boolean isOpen() {
-        return isOpen;
+    private TransactionCommands() {}
+
+    public static Outcome multi(final CommandContext context) {
+        context.setInTransaction(true);
+        return context.fail(
+                "ERR transactions are not supported: nothing is carried out until EXEC or DISCARD ends this one");
     }
 
-    /**
-     * Why a request is not carried out because a MULTI came before it. Null if none did, or if the request ends the
-     * MULTI or the connection.
-     */
-    String refusal(final Command command) {
-        if (!isOpen || command == Command.EXEC || command == Command.DISCARD || command == Command.QUIT) {
-            return null;
-        }
-        return "ERR not carried out: transactions are not supported, and MULTI came before; EXEC or DISCARD ends it";
+    public static Outcome exec(final CommandContext context) {
+        return context.fail(
+                end(context)
+                        ? "EXECABORT transactions are not supported: nothing was carried out"
+                        : "ERR EXEC without MULTI");
     }
 
-    void run(final Command command, final Replies replies) {
-        switch (command) {
-            case MULTI -> {
-                isOpen = true;
-                replies.error(
-                        "ERR transactions are not supported: nothing is carried out until EXEC or DISCARD ends this one");
-            }
-            case EXEC -> end("EXECABORT transactions are not supported: nothing was carried out", command, replies);
-            case DISCARD -> end(null, command, replies);
-            case WATCH -> replies.error("ERR transactions are not supported: APPENDIF appends on a condition");
-            default -> replies.ok(); // UNWATCH: nothing is watched
-        }
+    public static Outcome discard(final CommandContext context) {
+        return end(context) ? context.ok() : context.fail("ERR DISCARD without MULTI");
     }
 
-    private void end(final String error, final Command command, final Replies replies) {
-        if (!isOpen) {
-            replies.error("ERR " + command + " without MULTI");
-        } else if (error != null) {
-            replies.error(error);
-        } else {
-            replies.ok();
-        }
-        isOpen = false;
+    public static Outcome watch(final CommandContext context) {
+        return context.fail("ERR transactions are not supported: APPENDIF appends on a condition");
+    }
+
+    /** Returns whether a transaction was open. */
+    private static boolean end(final CommandContext context) {
+        final boolean wasOpen = context.isInTransaction();
+        context.setInTransaction(false);
+        return wasOpen;
     }
 }

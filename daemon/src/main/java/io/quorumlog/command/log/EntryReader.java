@@ -1,14 +1,17 @@
-package io.quorumlog.session;
+package io.quorumlog.command.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
 
 /**
- * The place of one client in the log, for READ and TAIL. It counts what a READ may return, and writes entries while the
+ * The position of one client in the log, for READ and TAIL. It counts what a READ may return, and writes entries while the
  * output has room. Of an entry that did not fit, only the place is kept, and the entry is looked up again. So a client
  * that does not read its replies costs only these fields and the few bytes that the output takes, however much it has
  * asked for.
@@ -35,7 +38,7 @@ final class EntryReader {
     private final Replies replies;
     private final LogRecord view;
 
-    private EntryCursor cursor; // most clients never read
+    private final EntryCursor cursor = new EntryCursor(1);
     private long openIndex = NO_ENTRY; // index of the entry that is written in part
     private int openDone; // bytes of its payload that are written
 
@@ -49,11 +52,7 @@ final class EntryReader {
 
     /** Moves before the entry at {@code index}, from 1. */
     void seek(final long index) {
-        if (cursor == null) {
-            cursor = new EntryCursor(index);
-        } else {
-            cursor.seek(index);
-        }
+        cursor.seek(index);
     }
 
     /** Index at which the next entry is looked for. */
@@ -128,7 +127,7 @@ final class EntryReader {
         return true;
     }
 
-    /** Goes on with an entry that was written in part, as far as there is room. */
+    /** Continues a partly written entry, as far as there is room. */
     void finishEntry() {
         if (output.room() == 0) {
             return;

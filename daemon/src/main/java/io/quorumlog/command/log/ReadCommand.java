@@ -1,10 +1,21 @@
-package io.quorumlog.session;
+package io.quorumlog.command.log;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReadOptions;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyOutput;
 
 /**
- * A READ or TAIL, from its request to its last entry. It may have to wait for an entry to be committed, or for its
- * client to read. It writes as many entries at a time as there is room for.
+ * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as
+ * many entries at a time as the output has room for.
  */
-final class Reading {
+public final class ReadCommand implements ActiveCommand {
+
     private enum State {
         OVER,
         /** A READ found nothing and waits for the first entry. */
@@ -14,69 +25,98 @@ final class Reading {
         TAIL,
         /** A request has ended a TAIL, but an entry is written only in part. */
         TAIL_LAST_ENTRY,
-        /** Of a reply that is written in part, the rest is gone. */
+        /** The rest of a partly written reply no longer exists. */
         BROKEN
     }
 
+    private final CommandContext context;
     private final ReplicatedLog log;
     private final ReplyOutput output;
     private final Replies replies;
     private final EntryReader reader;
 
     private State state = State.OVER;
-    private boolean isFromFirst; // it begins with whichever entry is the first one when one comes
-    private boolean inputEnded;
+    private boolean isFromFirst; // starts at whichever entry is the first when one arrives
+
     private boolean awaitsRoom; // entries were held up by the output
     private long most; // READ: entries wanted at most
     private long left; // READ: entries announced and not yet begun
-    private long tailEnd; // TAIL: ends behind this index
+    private long tailEnd; // TAIL: the last index to send
     private long untilNs = Long.MAX_VALUE; // BLOCKED; Long.MAX_VALUE: for ever
 
-    Reading(final ReplicatedLog log, final ReplyOutput output, final Replies replies, final EntryReader reader) {
-        this.log = log;
-        this.output = output;
-        this.replies = replies;
-        this.reader = reader;
+    private ReadCommand(final CommandContext context) {
+        this.context = context;
+        this.log = context.log();
+        this.output = context.output();
+        this.replies = context.replies();
+        this.reader = new EntryReader(log, output, replies, context.node().view());
     }
 
-    // What it is doing.
+    public static Outcome read(final Request request, final CommandContext context) {
+        final ReadOptions options = context.node().readOptions();
+        final String error = options.parse(request);
+        if (error != null) {
+            return context.fail(error);
+        }
+        final ReadCommand command = of(context);
+        command.startRead(options, context.arrivedNs());
+        return context.continueWith(command);
+    }
 
-    /** Whether all is written, or nothing was ever asked for. */
-    boolean isOver() {
+    public static Outcome tail(final Request request, final CommandContext context) {
+        final long from = request.argumentAsLong(1);
+        if (from == Request.NOT_A_NUMBER) {
+            return context.fail(Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE));
+        }
+        final ReadCommand command = of(context);
+        command.startTail(from);
+        return context.continueWith(command);
+    }
+
+    private static ReadCommand of(final CommandContext context) {
+        context.node().traffic().countRead();
+        return context.state(ReadCommand.class, ReadCommand::new);
+    }
+
+    @Override
+    public boolean isOver() {
         return state == State.OVER;
     }
 
-    /** Whether a READ waits for its first entry. */
-    boolean isBlocked() {
+    @Override
+    public boolean isBlocked() {
         return state == State.BLOCKED;
     }
 
-    /** Whether it is a TAIL, which the next request ends. */
-    boolean isTail() {
+    @Override
+    public boolean isInterruptible() {
         return state == State.TAIL;
     }
 
-    /** Whether it has waited for a commit, and that has come. */
-    boolean hasNewEntries() {
-        return (state == State.BLOCKED || state == State.TAIL && !awaitsRoom)
+    @Override
+    public boolean outlivesLeadership() {
+        return true;
+    }
+
+    @Override
+    public boolean hasNewEntries() {
+        return (state == State.BLOCKED || (state == State.TAIL && !awaitsRoom))
                 && reader.nextIndex() <= log.commitIndex();
     }
 
-    /** Whether a reply is written in part. */
-    boolean isWithinReply() {
+    @Override
+    public boolean isMidReply() {
         return state == State.REPLY || reader.isWithinEntry();
     }
 
-    /**
-     * Whether a reply can't be finished: this node's log has begun anew, and the entries that were announced are no
-     * more. The client must not take what it got for a whole reply.
-     */
-    boolean isBroken() {
+    /** A snapshot has replaced the log, and with it the entries that the reply announced. */
+    @Override
+    public boolean isBroken() {
         return state == State.BROKEN;
     }
 
-    /** Index of the next entry that belongs to a reply under way; {@link Long#MAX_VALUE} if there is none. */
-    long indexBeingWritten() {
+    @Override
+    public long pinnedIndex() {
         final long index = promisedIndex();
         return index > log.baseIndex() ? index : Long.MAX_VALUE;
     }
@@ -85,21 +125,20 @@ final class Reading {
         return state == State.REPLY || reader.isWithinEntry() ? reader.lowestIndex() : Long.MAX_VALUE;
     }
 
-    /** When {@link #goOn} must be called at the latest; {@link Long#MAX_VALUE}: never. */
-    long deadlineNs() {
+    @Override
+    public long deadlineNs() {
         return untilNs;
     }
 
     // READ.
 
-    /** @param arrivedNs when the request came: from then on its time runs */
-    void read(final ReadOptions options, final long arrivedNs) {
+    private void startRead(final ReadOptions options, final long arrivedNs) {
         seek(options.from());
         most = options.count();
         if (endTrimmed() || beginReply()) {
             return;
         }
-        if (!options.blocks() || inputEnded) {
+        if (!options.blocks() || !context.mayBlock()) {
             replies.arrayHeader(0);
             return;
         }
@@ -114,10 +153,9 @@ final class Reading {
     }
 
     /**
-     * Ends it with an error if a client's entry that comes next is trimmed. Entries of the cluster's own are missed by
-     * nobody.
+     * Ends the command with an error if the next client entry is trimmed. Trimmed control entries are skipped.
      *
-     * @return whether it is
+     * @return whether it ended
      */
     private boolean endTrimmed() {
         final long first = log.firstIndex();
@@ -154,7 +192,7 @@ final class Reading {
 
     /** Ends a blocked READ with an empty reply, if its time is up or the client's input has ended. */
     private void endBlocked() {
-        if (inputEnded || log.nowNs() >= untilNs) {
+        if (!context.mayBlock() || log.nowNs() >= untilNs) {
             untilNs = Long.MAX_VALUE;
             state = State.OVER;
             replies.arrayHeader(0);
@@ -175,13 +213,13 @@ final class Reading {
 
     // TAIL.
 
-    void tail(final long from) {
+    private void startTail(final long from) {
         seek(from);
         if (endTrimmed()) {
             return;
         }
         replies.ok();
-        tailEnd = inputEnded ? log.commitIndex() : Long.MAX_VALUE;
+        tailEnd = context.mayBlock() ? Long.MAX_VALUE : log.commitIndex();
         state = State.TAIL;
         writeEntries();
     }
@@ -190,7 +228,7 @@ final class Reading {
         if (reader.isWithinEntry()) {
             reader.finishEntry();
         }
-        if (reader.isWithinEntry() || reader.nextIndex() <= tailEnd && endTrimmed()) {
+        if (reader.isWithinEntry() || (reader.nextIndex() <= tailEnd && endTrimmed())) {
             return;
         }
         while (!reader.isWithinEntry() && reader.nextIndex() <= tailEnd && reader.writeEntry()) {
@@ -201,31 +239,27 @@ final class Reading {
         }
     }
 
-    /** Ends a TAIL because a request has come, as soon as the entry that is begun is written. */
-    void endTail() {
+    @Override
+    public void interrupt() {
         state = reader.isWithinEntry() ? State.TAIL_LAST_ENTRY : State.OVER;
     }
 
-    // Going on.
-
-    /** The output has room again. */
-    void onRoom() {
+    @Override
+    public void onRoom() {
         awaitsRoom = false;
     }
 
-    /**
-     * The client has shut its sending side: a READ does not block any more, and a TAIL ends behind what is committed
-     * now.
-     */
-    void onEndOfInput() {
-        inputEnded = true;
+    /** A TAIL ends after the entries that are committed now. */
+    @Override
+    public void onBlockingEnded() {
         if (state == State.TAIL) {
             tailEnd = log.commitIndex();
         }
     }
 
-    /** Writes what there is, unless it waits for {@link #onRoom}. */
-    void goOn() {
+    /** After the output was full, it writes nothing until {@link #onRoom}. */
+    @Override
+    public void resume() {
         if (state == State.BLOCKED) {
             if (!endTrimmed() && !beginReply()) {
                 endBlocked();

@@ -1,4 +1,4 @@
-package io.quorumlog.session;
+package io.quorumlog.command.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

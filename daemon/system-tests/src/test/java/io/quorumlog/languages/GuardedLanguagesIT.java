@@ -3,11 +3,11 @@ package io.quorumlog.languages;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlog.auth.Users;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import io.quorumlog.process.Version;
-import io.quorumlog.session.Users;
 import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.session.Users;
+import io.quorumlog.auth.Users;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

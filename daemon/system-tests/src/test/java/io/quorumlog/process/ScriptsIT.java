@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorumlog.auth.Users;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.kubernetes.Image;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.FreePorts;
 import io.quorumlog.processes.NodeProcess;
-import io.quorumlog.session.Users;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

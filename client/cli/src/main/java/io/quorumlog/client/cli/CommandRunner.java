@@ -5,10 +5,13 @@ import io.quorumlog.client.Entry;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.text.Spelling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,23 +19,11 @@ import java.util.function.BooleanSupplier;
 
 /** Carries out one command and prints its result; the same for arguments, lines and the prompt. */
 final class CommandRunner {
-    /** Commands for completion and suggestions, in the order in which help shows them. */
-    static final List<String> COMMANDS = List.of(
-            "append",
-            "appendif",
-            "read",
-            "tail",
-            "last",
-            "status",
-            "leader",
-            "members",
-            "transfer",
-            "trim",
-            "level",
-            "ping",
-            "echo",
-            "help",
-            "quit");
+    /** Commands for completion and suggestions. */
+    static final List<String> COMMANDS = Arrays.stream(Command.values())
+            .filter(command -> command.is(CommandFlag.IN_CLI))
+            .map(Command::lowerCaseName)
+            .toList();
 
     /** How many entries a read asks for if it does not say. */
     static final int DEFAULT_COUNT = 100;

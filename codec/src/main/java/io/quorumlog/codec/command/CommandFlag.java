@@ -1,0 +1,21 @@
+package io.quorumlog.codec.command;
+
+/** Properties of a command that the parser, the dispatcher, HELP and the CLI act on. */
+public enum CommandFlag {
+    /** HELP marks it as served only by the leader. */
+    LEADER_ONLY,
+    /** It may start while earlier requests still wait for their replies. */
+    PIPELINED,
+    /** With an argument it needs {@link Permission#ADMIN}. */
+    ADMIN_WITH_ARGUMENT,
+    /** Its argument is echoed, in pieces if it is long. In an inline command it is the rest of the line. */
+    ECHOES_TEXT,
+    /** It runs after MULTI, where all other commands are refused. */
+    ALLOWED_IN_MULTI,
+    /** A RESP2 subscriber may send it. */
+    ALLOWED_WHEN_SUBSCRIBED,
+    /** Redis libraries send it when they connect, and quorumlog's own clients do not. */
+    IDENTIFIES_LIBRARY,
+    /** The CLI completes and suggests it. */
+    IN_CLI
+}

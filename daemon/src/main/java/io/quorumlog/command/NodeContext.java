@@ -1,0 +1,62 @@
+package io.quorumlog.command;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.status.Traffic;
+
+/** What the commands of all connections share. One thread. */
+public final class NodeContext {
+    private final ReplicatedLog log;
+    private final long transferTimeoutNs;
+    private final LostTerms lostTerms = new LostTerms();
+    private final Traffic traffic = new Traffic();
+    private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
+    private final LogRecord view = new LogRecord();
+    private final ReadOptions readOptions = new ReadOptions();
+    private int lastLeaderId;
+
+    public NodeContext(final ReplicatedLog log, final long transferTimeoutNs) {
+        this.log = log;
+        this.transferTimeoutNs = transferTimeoutNs;
+    }
+
+    public ReplicatedLog log() {
+        return log;
+    }
+
+    /** How long a leadership transfer waits for its outcome when this node is cut off. */
+    public long transferTimeoutNs() {
+        return transferTimeoutNs;
+    }
+
+    public LostTerms lostTerms() {
+        return lostTerms;
+    }
+
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    public ReplySlots slots() {
+        return slots;
+    }
+
+    /** A flyweight for reading entries, valid during one call. */
+    public LogRecord view() {
+        return view;
+    }
+
+    /** Holds the options of the request that is being parsed. */
+    public ReadOptions readOptions() {
+        return readOptions;
+    }
+
+    /** The current leader, or the last one during an election; 0 if none was ever known. */
+    public int lastLeaderId() {
+        return lastLeaderId;
+    }
+
+    /** Notes the current leader; 0 if there is none. */
+    public void onLeader(final int leaderId) {
+        lastLeaderId = leaderId == 0 ? lastLeaderId : leaderId;
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorumlog.command;
+
+/** What a handler did with a request. Unless it is {@link #TAKEN}, the request stays unconsumed and runs again later. */
+public enum Outcome {
+    /** It is answered, or a {@link Completion} or an {@link ActiveCommand} will answer it. */
+    TAKEN,
+    /** Retry when all earlier requests are answered. */
+    AFTER_EARLIER_REPLIES,
+    /** Retry when fewer requests are in flight. */
+    AFTER_FREE_SLOT,
+    /** Retry when the client has read more of its replies. */
+    AFTER_OUTPUT_DRAINS,
+    /** Retry when this leader accepts entries again, or stops leading. */
+    AFTER_APPENDS_RESUME,
+    /** The same for a control entry, which a new leader accepts only after it has committed in its term. */
+    AFTER_FIRST_COMMIT,
+    /** Retry when a leader is known, or at {@link CommandContext#leaderDeadlineNs}. */
+    AFTER_ELECTION;
+
+    /** Whether the next request may run now. */
+    public boolean allowsNext(final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        return switch (this) {
+            case TAKEN -> true;
+            case AFTER_EARLIER_REPLIES -> context.pending().isEmpty();
+            case AFTER_FREE_SLOT -> !context.pending().isFull();
+            case AFTER_OUTPUT_DRAINS -> !context.output().isOverfull();
+            case AFTER_APPENDS_RESUME -> log.acceptsAppends() || !log.isLeader();
+            case AFTER_FIRST_COMMIT -> (log.acceptsAppends() && log.knowsWhatIsCommitted()) || !log.isLeader();
+            case AFTER_ELECTION -> log.reachableLeaderId() != 0 || log.nowNs() >= context.leaderDeadlineNs();
+        };
+    }
+}
