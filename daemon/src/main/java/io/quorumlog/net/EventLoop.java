@@ -183,14 +183,14 @@ public final class EventLoop implements AutoCloseable {
         final int served = clients.serve();
         fireTimers(nowNs);
         replica.sendPending();
-        if (!replica.isGathering()) {
+        if (!replica.isBatching()) {
             flusher.request(replica.lastRecordSeq(), replica.hasUnflushedHardState());
         }
         replica.answerClients();
         work += writes.writeAll();
         // A loop that spins or serves readers is awake in any case, and at rest it would try to read each member in
         // every turn.
-        links.rest(!isSpinning && served == 0 && replica.isAtRest());
+        links.rest(!isSpinning && served == 0 && replica.isQuiescent());
         turns.record(nanoClock.nanoTime() - nowNs, 1);
         if (questions.isAsked()) {
             questions.answer(() -> new Figures(replica.figures(), turns.copy(), clients.heldBack()));

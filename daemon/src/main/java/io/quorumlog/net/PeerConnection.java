@@ -370,7 +370,7 @@ final class PeerConnection extends Connection {
                 && input.length() >= PeerMessage.HEADER_LENGTH
                 && input.buffer.getByte(input.head + PeerMessage.KIND_OFFSET) == MessageKind.APPEND_ENTRIES) {
             final long term = input.buffer.getLong(input.head + PeerMessage.TERM_OFFSET, ByteOrder.LITTLE_ENDIAN);
-            links.replica().onEntriesUnderWay(link.id(), term);
+            links.replica().onEntriesInFlight(link.id(), term);
         }
     }
 

@@ -57,7 +57,7 @@ final class PeerLinks implements PeerTransport {
     private int toldLevel;
 
     /** See {@link #rest}. */
-    private boolean isAtRest;
+    private boolean isQuiescent;
 
     /**
      * @param memory sizes of the connections' buffers
@@ -176,7 +176,7 @@ final class PeerLinks implements PeerTransport {
      * rest of a large frame does not fit the socket's buffer.
      */
     void rest(final boolean on) {
-        isAtRest = on;
+        isQuiescent = on;
         for (int i = 0; i < links.length; i++) {
             if (links[i].current() != null) {
                 final PeerConnection current = links[i].current();
@@ -187,7 +187,7 @@ final class PeerLinks implements PeerTransport {
 
     /** Reads what the members have sent without waking the loop. */
     void readAtRest(final long now) {
-        for (int i = 0; i < links.length && isAtRest; i++) {
+        for (int i = 0; i < links.length && isQuiescent; i++) {
             final PeerConnection current = links[i].current();
             if (current == null) {
                 continue;

@@ -44,7 +44,7 @@ final class Candidate extends Role {
             return;
         }
         raft.resetElectionTimer(); // The voters' time begins when they are asked; our own disk may have been slow.
-        raft.outbox().requestVotes(false, transfer);
+        raft.sender().requestVotes(false, transfer);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class Candidate extends Role {
     @Override
     void onConnection(final int slot, final boolean up) {
         if (up && asked) {
-            raft.outbox().requestVote(slot, false, transfer);
+            raft.sender().requestVote(slot, false, transfer);
         }
     }
 

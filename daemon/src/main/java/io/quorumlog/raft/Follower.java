@@ -189,9 +189,9 @@ final class Follower extends Role {
             final long bound = Math.min(refusedPrevIndex, log.lastIndex());
             // The base is committed, so it is where the logs agree at the latest.
             final long hint = Math.max(log.baseIndex(), log.lastIndexWithTermAtMost(refusedPrevTerm, bound));
-            raft.outbox().sendRefusal(leaderId, match, round, refusedPrevIndex, hint, log.termAt(hint));
+            raft.sender().sendRefusal(leaderId, match, round, refusedPrevIndex, hint, log.termAt(hint));
         } else if (replyOwed || match > repliedMatch) {
-            raft.outbox().sendAppendReply(leaderId, match, round);
+            raft.sender().sendAppendReply(leaderId, match, round);
         } else {
             return;
         }

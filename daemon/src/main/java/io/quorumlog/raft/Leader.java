@@ -17,7 +17,7 @@ final class Leader extends Role {
     private final Members members;
     private final Progress[] followers;
     private final BlankFollower[] blankness;
-    private final Gathering gathering;
+    private final GroupCommit gathering;
     private final Quorum quorum;
     private final long[] perMember;
     /**
@@ -73,7 +73,7 @@ final class Leader extends Role {
             followers[slot] = new Progress(log.lastIndex() + 1, connected, raft.isBlank(slot), raft.nowNs());
             blankness[slot] = new BlankFollower(raft.nowNs());
         }
-        gathering = new Gathering(log.lastIndex());
+        gathering = new GroupCommit(log.lastIndex());
         quorum = new Quorum(members.count());
         perMember = new long[members.count()];
         firstIndexOfTerm = log.lastIndex() + 1;
@@ -335,7 +335,7 @@ final class Leader extends Role {
     // Rest.
 
     /** Whether nothing waits for a follower's answer, and nothing has been asked for a while. */
-    boolean isAtRest() {
+    boolean isQuiescent() {
         if (!isQuiet
                 || wasAsked
                 || transfer != null
@@ -430,7 +430,7 @@ final class Leader extends Role {
 
     /** Time until the next heartbeat: longer at rest, if all connected followers have answered the last one in time. */
     private long heartbeatNs() {
-        return isAtRest() && hasEverybodyAnswered() ? raft.restHeartbeatNs() : raft.heartbeatNs();
+        return isQuiescent() && hasEverybodyAnswered() ? raft.restHeartbeatNs() : raft.heartbeatNs();
     }
 
     private boolean hasEverybodyAnswered() {
@@ -480,13 +480,13 @@ final class Leader extends Role {
             final int target = transfer.targetSlot();
             final Progress follower = followers[target];
             if (transfer.mayTell(follower.matchIndex(), log.lastIndex(), follower.messagesSent(), raft.nowNs())) {
-                raft.outbox().sendTimeoutNow(members.id(target));
+                raft.sender().sendTimeoutNow(members.id(target));
             }
         }
     }
 
     /** Whether entries are held back in this turn. */
-    boolean isGathering() {
+    boolean isBatching() {
         return gathering.isHolding();
     }
 
@@ -528,7 +528,7 @@ final class Leader extends Role {
                 return sendBegin(slot) || sent;
             }
             if (first > log.lastIndex()) {
-                raft.outbox().sendAppendEntries(members.id(slot), first - 1, round, tellsEnd(slot));
+                raft.sender().sendAppendEntries(members.id(slot), first - 1, round, tellsEnd(slot));
                 follower.onSent(first - 1, raft.commitIndex(), raft.nowNs());
                 return true;
             }
@@ -539,7 +539,7 @@ final class Leader extends Role {
             if (yields && !follower.mayCatchUp(raft.nowNs())) {
                 return sent; // Others wait for the disks and processors that a catch-up keeps busy.
             }
-            final long last = raft.outbox()
+            final long last = raft.sender()
                     .sendAppendEntries(
                             members.id(slot), first, round, tellsEnd(slot), bytesOfMessage(follower, yields));
             if (last < first) {
@@ -555,7 +555,7 @@ final class Leader extends Role {
     private boolean sendBegin(final int slot) {
         final Progress follower = followers[slot];
         follower.probe(follower.nextIndex()); // It may have been streaming when the entries that it needs went.
-        final boolean sent = raft.outbox().sendStartLog(members.id(slot), round);
+        final boolean sent = raft.sender().sendStartLog(members.id(slot), round);
         if (sent) {
             follower.onSent(log.baseIndex(), raft.commitIndex(), raft.nowNs());
         }
@@ -593,7 +593,7 @@ final class Leader extends Role {
         final Progress follower = followers[slot];
         if (follower.isConnected()) {
             final long prevIndex = Math.max(follower.nextIndex() - 1, log.baseIndex());
-            raft.outbox().sendAppendEntries(members.id(slot), prevIndex, round, tellsEnd(slot));
+            raft.sender().sendAppendEntries(members.id(slot), prevIndex, round, tellsEnd(slot));
             follower.onSent(follower.nextIndex() - 1, raft.commitIndex(), raft.nowNs());
         }
     }

@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
  * <p><b>Nothing leaves before what it rests on is durable.</b> Records are numbered in one stream; the flusher reports
  * the highest durable number to {@link #onDurable}, and what may leave is derived from state then: a vote is one
  * pending field, a follower's acknowledgement is a minimum of two indexes, a candidate asks when its own vote is safe.
- * {@link Outbox} checks the rule at the only exit: no message names a term that is not on disk. The one exception is
+ * {@link MessageSender} checks the rule at the only exit: no message names a term that is not on disk. The one exception is
  * the thesis' own (10.2.1): a leader sends entries that are not durable at home yet, and counts itself only when they
  * are.
  *
@@ -67,7 +67,7 @@ public final class Raft {
     private final VoteInquiries inquiries;
     private final HeldPreVote heldPreVote = new HeldPreVote();
 
-    private final Outbox outbox;
+    private final MessageSender sender;
 
     private Role role;
     private long term;
@@ -144,7 +144,7 @@ public final class Raft {
         memberTimeouts = new MemberTimeouts(members, config.electionTimeoutNs());
         roundTrips = new RoundTrips(members.count(), config.electionTimeoutNs());
         inquiries = new VoteInquiries(this, members);
-        outbox = new Outbox(this, effects);
+        sender = new MessageSender(this, effects);
         hasHeardOfLog = log.lastIndex() > 0;
         writes = new WriteTracker(log.lastIndex());
         Invariant.check(
@@ -230,7 +230,7 @@ public final class Raft {
      * alive. If the sender is this member's leader, the election timer restarts: a large entry that takes long on its
      * way must not cause an election.
      */
-    public void onEntriesUnderWay(final int from, final long messageTerm) {
+    public void onEntriesInFlight(final int from, final long messageTerm) {
         if (messageTerm == term && role.leaderId() == from) {
             onLeaderHeard();
             if (role instanceof PreCandidate) {
@@ -303,7 +303,7 @@ public final class Raft {
      * @param kind an entry kind of {@link RecordKind}, but not {@code CLIENT}
      * @return its index; {@link #NOT_ACCEPTED} if this is no leader, or a leader that takes none now
      */
-    public long proposeOwn(final byte kind, final DirectBuffer payload, final int offset, final int length) {
+    public long proposeControl(final byte kind, final DirectBuffer payload, final int offset, final int length) {
         return role instanceof Leader leader && leader.acceptsOwn()
                 ? leader.append(kind, payload, offset, length)
                 : NOT_ACCEPTED;
@@ -352,8 +352,8 @@ public final class Raft {
     }
 
     /** Whether {@link #sendPending()} has held new entries back. Their flush may wait with them. */
-    public boolean isGathering() {
-        return role instanceof Leader leader && leader.isGathering();
+    public boolean isBatching() {
+        return role instanceof Leader leader && leader.isBatching();
     }
 
     /** When {@link #fireTimers()} must be called at the latest. */
@@ -367,8 +367,8 @@ public final class Raft {
      * each answer to a heartbeat would wake a leader that nobody uses. This is only a hint for the caller that waits
      * for messages.
      */
-    public boolean isAtRest() {
-        return role instanceof Leader leader && leader.isAtRest();
+    public boolean isQuiescent() {
+        return role instanceof Leader leader && leader.isQuiescent();
     }
 
     // Votes.
@@ -395,7 +395,7 @@ public final class Raft {
         if (granted && role instanceof Leader leader) {
             leader.onTransferAgreed();
         }
-        outbox.sendPreVoteReply(from, request, granted);
+        sender.sendPreVoteReply(from, request, granted);
         if (goesBefore) {
             // The other pre-candidate may have refused this member while it still heard the leader. It hears none now,
             // and the refusal that it just got keeps it waiting. So this member asks it again.
@@ -453,7 +453,7 @@ public final class Raft {
         final boolean may = mayVoteFor(from, request.lastTerm(), request.lastIndex()) && mayFound(request);
         if (!may) {
             if (isHardStateDurable()) {
-                outbox.sendVoteReply(from, term, false);
+                sender.sendVoteReply(from, term, false);
             }
         } else if (blank && !request.isBlank() && !inquiries.haveAllAgreedTo(from)) {
             // A vote that an older copy of the log records does not count either: much may have been promised since.
@@ -511,7 +511,7 @@ public final class Raft {
 
     private void tellVote() {
         if (voteOwedTo != NONE && isHardStateDurable()) {
-            outbox.sendVoteReply(voteOwedTo, term, true);
+            sender.sendVoteReply(voteOwedTo, term, true);
             voteOwedTo = NONE;
         }
     }
@@ -664,9 +664,9 @@ public final class Raft {
         if (message instanceof AppendEntries || message instanceof StartLog) {
             // This is not a refusal. The sender may lead the current term when the reply arrives, and would take a
             // refusal's hint for an answer to its newer messages.
-            outbox.sendAppendReply(from, 0, 0);
+            sender.sendAppendReply(from, 0, 0);
         } else if (message instanceof VoteRequest request) {
-            outbox.sendVoteReply(from, request.term(), false);
+            sender.sendVoteReply(from, request.term(), false);
         }
     }
 
@@ -1000,8 +1000,8 @@ public final class Raft {
         return log;
     }
 
-    Outbox outbox() {
-        return outbox;
+    MessageSender sender() {
+        return sender;
     }
 
     Members members() {

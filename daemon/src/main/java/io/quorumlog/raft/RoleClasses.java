@@ -13,7 +13,7 @@ final class RoleClasses {
         PreCandidate.class,
         Candidate.class,
         Leader.class,
-        Gathering.class,
+        GroupCommit.class,
         Quorum.class,
         Progress.class,
         InflightWindow.class,

@@ -80,7 +80,7 @@ final class VoteInquiries {
         asked = true;
         for (int slot = 0; slot < granted.length; slot++) {
             if (isAsked(slot, own.candidate) && !granted[slot]) {
-                raft.outbox().sendInquiry(slot, own.candidate, own.lastTerm, own.lastIndex, own.transfer);
+                raft.sender().sendInquiry(slot, own.candidate, own.lastTerm, own.lastIndex, own.transfer);
             }
         }
         decide();
@@ -132,7 +132,7 @@ final class VoteInquiries {
         final Inquiry inquiry = owed[slot];
         if (inquiry != null && raft.isHardStateDurable()) {
             owed[slot] = null;
-            raft.outbox()
+            raft.sender()
                     .sendInquiryAnswer(
                             slot,
                             inquiry.candidate,

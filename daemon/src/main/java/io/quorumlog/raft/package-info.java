@@ -22,7 +22,7 @@
  * {@code Leader.sendPending}</td></tr>
  * <tr><td>3.6.1 election restriction</td><td>{@code Raft.isUpToDate}</td></tr>
  * <tr><td>3.6.2 committing entries of earlier terms</td><td>{@code Leader.advanceCommitIndex}</td></tr>
- * <tr><td>3.8 persisted state and restarts</td><td>{@code Raft.persistHardState}, {@code Outbox.send},
+ * <tr><td>3.8 persisted state and restarts</td><td>{@code Raft.persistHardState}, {@code MessageSender.send},
  * {@code WriteTracker}</td></tr>
  * <tr><td>3.10 leadership transfer</td><td>{@code LeadershipTransfer}, {@code Follower.onTimeoutNow},
  * {@code PreCandidate}</td></tr>

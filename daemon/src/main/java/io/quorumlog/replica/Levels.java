@@ -183,6 +183,6 @@ final class Levels {
      */
     long raise(final Raft raft, final int level) {
         payload.putShort(0, (short) level, LITTLE_ENDIAN);
-        return raft.proposeOwn(RecordKind.LEVEL, payload, 0, Short.BYTES);
+        return raft.proposeControl(RecordKind.LEVEL, payload, 0, Short.BYTES);
     }
 }

@@ -214,8 +214,8 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
-    public void onEntriesUnderWay(final int from, final long term) {
-        raft.onEntriesUnderWay(from, term);
+    public void onEntriesInFlight(final int from, final long term) {
+        raft.onEntriesInFlight(from, term);
     }
 
     @Override
@@ -301,13 +301,13 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
-    public boolean isGathering() {
-        return raft.isGathering();
+    public boolean isBatching() {
+        return raft.isBatching();
     }
 
     @Override
-    public boolean isAtRest() {
-        return raft.isAtRest();
+    public boolean isQuiescent() {
+        return raft.isQuiescent();
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.function.IntPredicate;
 /**
  * One member without its sockets and its disk, as its driver sees it: an event loop or a simulation. A turn does, in
  * this order: {@link #time}, {@link #onDurable}, messages and clients' bytes, {@link #fireTimers},
- * {@link #sendPending}, a request to flush up to {@link #lastRecordSeq} unless it {@link #isGathering},
+ * {@link #sendPending}, a request to flush up to {@link #lastRecordSeq} unless it {@link #isBatching},
  * {@link #answerClients}.
  *
  * <p>An interface, so that the sockets can be tested alone. One thread.
@@ -41,7 +41,7 @@ public interface ReplicaPort {
     void onPeerAlive(int member);
 
     /** Another part of a message with entries has arrived; the message is of this term. */
-    void onEntriesUnderWay(int from, long term);
+    void onEntriesInFlight(int from, long term);
 
     /**
      * What a member says of itself as a connection begins; comes before {@link #onPeerConnection}.
@@ -59,7 +59,7 @@ public interface ReplicaPort {
     void sendPending();
 
     /** Whether new entries are held back for a larger batch, so that no flush is asked for in this turn. */
-    boolean isGathering();
+    boolean isBatching();
 
     /** Answers the clients that can be answered. */
     void answerClients();
@@ -71,7 +71,7 @@ public interface ReplicaPort {
     ReplicaFigures figures();
 
     /** Whether what peers send may wait until the next deadline: nothing that is under way depends on it. */
-    boolean isAtRest();
+    boolean isQuiescent();
 
     /** Number of the last record written; the driver asks for a flush up to it. */
     long lastRecordSeq();

@@ -234,6 +234,6 @@ final class Retention {
 
     private long propose(final Raft raft, final long firstIndex) {
         payload.putLong(0, firstIndex, LITTLE_ENDIAN);
-        return raft.proposeOwn(RecordKind.TRIM, payload, 0, Long.BYTES);
+        return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
     }
 }

@@ -59,7 +59,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
 
     volatile long durableSeq;
     volatile boolean blank;
-    volatile boolean isAtRest;
+    volatile boolean isQuiescent;
     volatile Error errorOnDurable;
     volatile String entriesUnderWay;
     volatile int level = Level.FIRST;
@@ -100,7 +100,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
-    public void onEntriesUnderWay(final int from, final long ofTerm) {
+    public void onEntriesInFlight(final int from, final long ofTerm) {
         entriesUnderWay = "term " + ofTerm + " from " + from;
     }
 
@@ -169,13 +169,13 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
-    public boolean isGathering() {
+    public boolean isBatching() {
         return false;
     }
 
     @Override
-    public boolean isAtRest() {
-        return isAtRest;
+    public boolean isQuiescent() {
+        return isQuiescent;
     }
 
     @Override

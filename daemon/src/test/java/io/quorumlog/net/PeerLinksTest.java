@@ -196,7 +196,7 @@ class PeerLinksTest {
         node.awaitEvents("up 1");
         final int frames = 200;
 
-        node.replica.isAtRest = true;
+        node.replica.isQuiescent = true;
         final long before = node.call(() -> node.replica.turns);
         for (int i = 1; i <= frames; i++) {
             peer.getOutputStream().write(voteRequest(1, i));
@@ -206,7 +206,7 @@ class PeerLinksTest {
         assertTrue(turns < frames / 4, turns + " turns");
         await().atMost(TestNode.PATIENCE).until(() -> node.events().size() == 1 + frames);
 
-        node.replica.isAtRest = false;
+        node.replica.isQuiescent = false;
         final long beforeAwake = node.call(() -> node.replica.turns);
         for (int i = 1; i <= frames; i++) {
             peer.getOutputStream().write(voteRequest(1, frames + i));
@@ -222,7 +222,7 @@ class PeerLinksTest {
         final TestNode node = closed(new TestNode(2, 0, () -> 0, TestNode.nobody(1)));
         final Socket peer = connectAs(node, 1);
         node.awaitEvents("up 1");
-        node.replica.isAtRest = true;
+        node.replica.isQuiescent = true;
         node.call(() -> null);
 
         peer.close();
@@ -238,7 +238,7 @@ class PeerLinksTest {
         final TestNode node = acceptor();
         final Socket peer = connectAs(node, 1);
         node.awaitEvents("up 1");
-        node.replica.isAtRest = true;
+        node.replica.isQuiescent = true;
         node.call(() -> null);
 
         peer.getOutputStream().write(voteRequest(9, 1));
@@ -255,7 +255,7 @@ class PeerLinksTest {
         final TestNode node = acceptor();
         final Socket peer = connectAs(node, 1);
         node.awaitEvents("up 1");
-        node.replica.isAtRest = true;
+        node.replica.isQuiescent = true;
         final byte[] frame = voteRequest(1, 1);
         peer.getOutputStream().write(frame, 0, 5);
         node.call(() -> null);

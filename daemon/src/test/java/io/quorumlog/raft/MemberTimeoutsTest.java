@@ -31,7 +31,7 @@ class MemberTimeoutsTest {
         fixture.core(1).onGreeting(3, false, timeoutOf3Ms * MILLISECOND_NS);
         fixture.elect(1);
         fixture.run(3 * HEARTBEAT_MS);
-        assertTrue(fixture.core(1).isAtRest());
+        assertTrue(fixture.core(1).isQuiescent());
         fixture.heartbeat(1);
         fixture.takeEvents();
         fixture.run(ms);

@@ -750,7 +750,7 @@ class RaftMistakesTest {
 
             final long next = fixture.log(1).lastIndex() + 1;
             assertEquals(
-                    next, fixture.core(1).proposeOwn(RecordKind.TRIM, new UnsafeBuffer(new byte[8]), 0, Long.BYTES));
+                    next, fixture.core(1).proposeControl(RecordKind.TRIM, new UnsafeBuffer(new byte[8]), 0, Long.BYTES));
         }
 
         /** The mistake: once the bound was reached, an answer that commits everything at a stroke does not lift it. */
@@ -906,14 +906,14 @@ class RaftMistakesTest {
             fixture.receive(1, appendEntries(2, 1, 1, 1, 0, 1));
             for (int i = 0; i < 10; i++) {
                 fixture.advance(ELECTION_TIMEOUT_MS - 1);
-                fixture.core(1).onEntriesUnderWay(2, 1);
+                fixture.core(1).onEntriesInFlight(2, 1);
                 fixture.fire(1);
                 assertEquals(2, fixture.core(1).leaderId());
             }
 
             fixture.advance(2 * ELECTION_TIMEOUT_MS);
-            fixture.core(1).onEntriesUnderWay(3, 1);
-            fixture.core(1).onEntriesUnderWay(2, 0);
+            fixture.core(1).onEntriesInFlight(3, 1);
+            fixture.core(1).onEntriesInFlight(2, 0);
             fixture.fire(1);
             assertEquals(RoleKind.PRE_CANDIDATE, fixture.role(1), "neither another's nor an old leader's count");
         }

@@ -1105,7 +1105,7 @@ class RaftThesisTest {
         void entriesUnderWayTakeTheTransferBack() {
             final CoreFixture fixture = toldToCampaign(3);
 
-            fixture.core(1).onEntriesUnderWay(2, 2);
+            fixture.core(1).onEntriesInFlight(2, 2);
             fixture.receive(1, transferPreVoteReply(2, 2, 3, true));
             fixture.fire(1);
 

@@ -156,7 +156,7 @@ final class ReplicaFuzzTest {
                 stream.flushed(stream.lastSeq());
                 replica.onDurable(stream.lastSeq(), stream.lastSeq());
             }
-            case 2 -> replica.onEntriesUnderWay(from, AbsurdFrames.any(random, replica.term()));
+            case 2 -> replica.onEntriesInFlight(from, AbsurdFrames.any(random, replica.term()));
             default -> receive(from, frames.next(random, from, replica, log));
         }
         replica.sendPending();

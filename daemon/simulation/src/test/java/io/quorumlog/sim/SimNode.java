@@ -652,7 +652,7 @@ final class SimNode implements Surroundings {
     private void peerInput(final Runnable input) {
         if (isUp()) {
             peersInbox.add(input);
-            if (!replica.isAtRest()) {
+            if (!replica.isQuiescent()) {
                 wake();
             }
         }
@@ -706,7 +706,7 @@ final class SimNode implements Surroundings {
             isFiringTimers = false;
             clocks.fireTimers();
             replica.sendPending();
-            if (!replica.isGathering()) {
+            if (!replica.isBatching()) {
                 disk.requestFlush(replica.hasUnflushedHardState());
             }
             replica.answerClients();
@@ -755,7 +755,7 @@ final class SimNode implements Surroundings {
 
     /** A leader that holds entries back has a turn due within a millisecond of the first, and holds no vote back. */
     private void checkThatGatheringEnds() {
-        if (!replica.isGathering()) {
+        if (!replica.isBatching()) {
             gatheringSinceNs = Long.MAX_VALUE;
             return;
         }

@@ -295,7 +295,7 @@ enum SourceDefect implements KnownMistake {
             1,
             20,
             Set.of("GatheringEnds"),
-            "raft/Gathering.java",
+            "raft/GroupCommit.java",
             "Math.min(untilNs, nowNs + RaftLimits.GATHER_NS)",
             "nowNs + RaftLimits.GATHER_NS"),
     GATHERING_WITHOUT_A_TIMER(

@@ -7,7 +7,7 @@ package io.quorumlog.raft;
  * make many small ones. So their entries are held while the batch before is uncommitted. The clients that its commit
  * answers are about to append again. Entries are held for these, too, but only for as long as each turn brings more.
  */
-final class Gathering {
+final class GroupCommit {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** The end of the last batch. */
@@ -24,7 +24,7 @@ final class Gathering {
 
     private long deadlineNs = NEVER;
 
-    Gathering(final long lastIndex) {
+    GroupCommit(final long lastIndex) {
         releasedIndex = lastIndex;
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** When a leader need not be woken by what the others say. */
-class LeaderAtRestTest {
+class QuiescentLeaderTest {
     private static final long FEW_HEARTBEATS_MS = 3 * HEARTBEAT_MS;
 
     private final CoreFixture fixture = CoreFixture.cluster(3);
@@ -19,33 +19,33 @@ class LeaderAtRestTest {
     @BeforeEach
     void elect() {
         fixture.elect(1);
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
         fixture.run(FEW_HEARTBEATS_MS);
-        assertTrue(isAtRest());
+        assertTrue(isQuiescent());
     }
 
-    private boolean isAtRest() {
-        return fixture.core(1).isAtRest();
+    private boolean isQuiescent() {
+        return fixture.core(1).isQuiescent();
     }
 
     @Test
     void followersHaveToHearWhoDies() {
-        assertFalse(fixture.core(2).isAtRest());
-        assertFalse(fixture.core(3).isAtRest());
+        assertFalse(fixture.core(2).isQuiescent());
+        assertFalse(fixture.core(3).isQuiescent());
     }
 
     @Test
     void entryEndsTheRestForAWhile() {
         fixture.propose(1, "payload");
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
         fixture.settle();
         assertEquals(2, fixture.commit(1));
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
         fixture.run(HEARTBEAT_MS);
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
 
         fixture.run(FEW_HEARTBEATS_MS);
-        assertTrue(isAtRest());
+        assertTrue(isQuiescent());
     }
 
     @Test
@@ -53,15 +53,15 @@ class LeaderAtRestTest {
         fixture.mute(2, 1);
         fixture.mute(3, 1);
         final long read = fixture.core(1).requestRead();
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
         fixture.run(FEW_HEARTBEATS_MS);
         assertTrue(fixture.core(1).confirmedRead() < read);
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
 
         fixture.unmute();
         fixture.run(FEW_HEARTBEATS_MS);
         assertTrue(fixture.core(1).confirmedRead() >= read);
-        assertTrue(isAtRest());
+        assertTrue(isQuiescent());
     }
 
     @Test
@@ -72,7 +72,7 @@ class LeaderAtRestTest {
         fixture.run(FEW_HEARTBEATS_MS);
 
         assertEquals(RoleKind.LEADER, fixture.role(1));
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
     }
 
     @Test
@@ -81,10 +81,10 @@ class LeaderAtRestTest {
         fixture.propose(1, "payload");
         fixture.run(FEW_HEARTBEATS_MS);
         assertEquals(2, fixture.commit(1));
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
 
         fixture.cut(1, 3);
-        assertTrue(isAtRest());
+        assertTrue(isQuiescent());
     }
 
     @Test
@@ -92,7 +92,7 @@ class LeaderAtRestTest {
         fixture.mute(1, 3);
         assertNull(fixture.transfer(1, 3));
 
-        assertFalse(isAtRest());
+        assertFalse(isQuiescent());
     }
 
     @Test

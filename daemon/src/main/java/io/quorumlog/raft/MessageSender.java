@@ -10,7 +10,7 @@ import io.quorumlog.codec.peer.VoteRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Builds all messages that a member sends, with what it says of itself in each, and is their only way out. */
-final class Outbox {
+final class MessageSender {
     private final Raft raft;
     private final RaftEffects effects;
     private final Members members;
@@ -23,7 +23,7 @@ final class Outbox {
     private final TimeoutNow timeoutNow = new TimeoutNow();
     private final StartLog startLog = new StartLog();
 
-    Outbox(final Raft raft, final RaftEffects effects) {
+    MessageSender(final Raft raft, final RaftEffects effects) {
         this.raft = raft;
         this.effects = effects;
         members = raft.members();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** When a leader holds entries back, and when it lets them go. */
-class GatheringTest {
+class GroupCommitTest {
     private final CoreFixture fixture = CoreFixture.cluster(3);
 
     /** Leaves a batch of many entries uncommitted, and one entry held behind it. */
@@ -31,12 +31,12 @@ class GatheringTest {
     }
 
     private void assertHeld() {
-        assertTrue(fixture.core(1).isGathering());
+        assertTrue(fixture.core(1).isBatching());
         assertTrue(fixture.isSilent(1));
     }
 
     private void assertSent() {
-        assertFalse(fixture.core(1).isGathering());
+        assertFalse(fixture.core(1).isBatching());
         fixture.deliverAll(1, 2);
         assertEquals(fixture.log(1).lastIndex(), fixture.log(2).lastIndex());
     }
