@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.FlushThread;
 import io.quorumlog.store.LogDirectory;
 import io.quorumlog.store.OpenedLog;
@@ -36,7 +37,7 @@ final class BenchLog implements AutoCloseable {
     BenchLog(final int payloadBytes) throws IOException {
         final Path directory = LocalCluster.newDirectory("log");
         guard = new ProcessGuard(directory);
-        final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
         opened = LogDirectory.open(directory, identity, MAX_RECORD_BYTES);
         flushThread = new FlushThread(opened, true, () -> {}, e -> failure = e);
         flushThread.start();

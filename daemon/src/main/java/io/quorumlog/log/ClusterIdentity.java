@@ -4,15 +4,16 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.agrona.BitUtil.SIZE_OF_LONG;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
+import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
-import java.util.Arrays;
+import io.quorumlog.raft.Membership;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The identity of a cluster, as the payload of the {@code CLUSTER} entry that its first leader appends: a random id,
- * and the members' ids, ascending.
+ * The payload of the {@code CLUSTER} entry that a cluster's first leader appends: a random ID, and the member IDs in
+ * ascending order.
  *
  * <pre>
  *   0               8               16      18
@@ -26,33 +27,24 @@ import org.agrona.MutableDirectBuffer;
  *
  * @param high upper half of the id; never 0 together with {@code low}
  */
-public record ClusterIdentity(long high, long low, int[] memberIds, int level) {
+public record ClusterIdentity(long high, long low, Membership membership, int level) {
     static final int HIGH_OFFSET = 0;
     static final int LOW_OFFSET = HIGH_OFFSET + SIZE_OF_LONG;
     static final int COUNT_OFFSET = LOW_OFFSET + SIZE_OF_LONG;
     static final int IDS_OFFSET = COUNT_OFFSET + SIZE_OF_SHORT;
 
     /** Bytes of the longest payload. */
-    public static final int MAX_LENGTH = IDS_OFFSET + (NodeIdentity.MAX_MEMBERS + 1) * SIZE_OF_SHORT;
+    public static final int MAX_LENGTH = IDS_OFFSET + (Handshake.MAX_MEMBERS + 1) * SIZE_OF_SHORT;
 
     /** The identity of a cluster of the first level. */
-    public ClusterIdentity(final long high, final long low, final int[] memberIds) {
-        this(high, low, memberIds, Level.FIRST);
+    public ClusterIdentity(final long high, final long low, final Membership membership) {
+        this(high, low, membership, Level.FIRST);
     }
 
-    /** @param memberIds in any order; copied */
     public ClusterIdentity {
-        memberIds = memberIds.clone();
-        Arrays.sort(memberIds);
         if ((high | low) == 0) {
             throw new IllegalArgumentException("a cluster's id is never 0");
         }
-    }
-
-    /** A copy, ascending. */
-    @Override
-    public int[] memberIds() {
-        return memberIds.clone();
     }
 
     /**
@@ -63,11 +55,8 @@ public record ClusterIdentity(long high, long low, int[] memberIds, int level) {
     public int encode(final MutableDirectBuffer target, final int offset) {
         target.putLong(offset + HIGH_OFFSET, high, LITTLE_ENDIAN);
         target.putLong(offset + LOW_OFFSET, low, LITTLE_ENDIAN);
-        target.putShort(offset + COUNT_OFFSET, (short) memberIds.length, LITTLE_ENDIAN);
-        for (int i = 0; i < memberIds.length; i++) {
-            target.putShort(offset + IDS_OFFSET + i * SIZE_OF_SHORT, (short) memberIds[i], LITTLE_ENDIAN);
-        }
-        final int length = IDS_OFFSET + memberIds.length * SIZE_OF_SHORT;
+        target.putShort(offset + COUNT_OFFSET, (short) membership.size(), LITTLE_ENDIAN);
+        final int length = IDS_OFFSET + encodeMembers(membership, target, offset + IDS_OFFSET);
         if (level == Level.FIRST) {
             return length;
         }
@@ -97,35 +86,29 @@ public record ClusterIdentity(long high, long low, int[] memberIds, int level) {
                 length == end ? Level.FIRST : Short.toUnsignedInt(source.getShort(offset + end, LITTLE_ENDIAN));
         return length > end && level == Level.FIRST
                 ? null
-                : new ClusterIdentity(high, low, memberIds(source, offset + IDS_OFFSET, count), level);
+                : new ClusterIdentity(high, low, decodeMembers(source, offset + IDS_OFFSET, count), level);
     }
 
-    /** Reads ids of two bytes each. */
-    static int[] memberIds(final DirectBuffer source, final int offset, final int count) {
+    /** Writes member IDs of two bytes each, and returns the number of bytes. */
+    public static int encodeMembers(final Membership members, final MutableDirectBuffer target, final int offset) {
+        for (int slot = 0; slot < members.size(); slot++) {
+            target.putShort(offset + slot * SIZE_OF_SHORT, (short) members.id(slot), LITTLE_ENDIAN);
+        }
+        return members.size() * SIZE_OF_SHORT;
+    }
+
+    /** Reads member IDs of two bytes each. */
+    public static Membership decodeMembers(final DirectBuffer source, final int offset, final int count) {
         final int[] memberIds = new int[count];
         for (int i = 0; i < count; i++) {
             memberIds[i] = Short.toUnsignedInt(source.getShort(offset + i * SIZE_OF_SHORT, LITTLE_ENDIAN));
         }
-        return memberIds;
-    }
-
-    @Override
-    public boolean equals(final Object other) {
-        return other instanceof ClusterIdentity identity
-                && high == identity.high
-                && low == identity.low
-                && level == identity.level
-                && Arrays.equals(memberIds, identity.memberIds);
-    }
-
-    @Override
-    public int hashCode() {
-        return Long.hashCode(high ^ low) + Arrays.hashCode(memberIds);
+        return Membership.of(memberIds);
     }
 
     @Override
     public String toString() {
-        return "cluster " + idText(high, low) + " of members " + Arrays.toString(memberIds);
+        return "cluster " + idText(high, low) + " of members " + membership;
     }
 
     /** An id as 32 hexadecimal digits, which is how the node always prints it. */

@@ -5,8 +5,10 @@ import static org.agrona.BitUtil.SIZE_OF_INT;
 import static org.agrona.BitUtil.SIZE_OF_LONG;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
+import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -64,8 +66,7 @@ final class FileHeaderRecord {
     static final int MEMBER_COUNT_OFFSET = PREV_POSITION_OFFSET + SIZE_OF_LONG;
     static final int MEMBERS_OFFSET = MEMBER_COUNT_OFFSET + SIZE_OF_SHORT;
     /** Bytes of the longest record. */
-    static final int MAX_LENGTH =
-            MEMBERS_OFFSET + NodeIdentity.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_SHORT + SIZE_OF_INT;
+    static final int MAX_LENGTH = MEMBERS_OFFSET + Handshake.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_SHORT + SIZE_OF_INT;
 
     /** Bytes behind the ids, from format 2 on. */
     private static final int MORE_LENGTH = SIZE_OF_SHORT + SIZE_OF_INT;
@@ -105,12 +106,9 @@ final class FileHeaderRecord {
         target.putLong(offset + CLUSTER_ID_LOW_OFFSET, cluster == null ? 0 : cluster.low(), LITTLE_ENDIAN);
         target.putLong(offset + FLUSHED_BEFORE_OFFSET, flushedBefore, LITTLE_ENDIAN);
         target.putLong(offset + PREV_POSITION_OFFSET, prevPosition, LITTLE_ENDIAN);
-        final int[] memberIds = identity.memberIds();
-        target.putShort(offset + MEMBER_COUNT_OFFSET, (short) memberIds.length, LITTLE_ENDIAN);
-        for (int i = 0; i < memberIds.length; i++) {
-            target.putShort(offset + MEMBERS_OFFSET + i * SIZE_OF_SHORT, (short) memberIds[i], LITTLE_ENDIAN);
-        }
-        final int length = MEMBERS_OFFSET + memberIds.length * SIZE_OF_SHORT;
+        final Membership members = identity.membership();
+        target.putShort(offset + MEMBER_COUNT_OFFSET, (short) members.size(), LITTLE_ENDIAN);
+        final int length = MEMBERS_OFFSET + ClusterIdentity.encodeMembers(members, target, offset + MEMBERS_OFFSET);
         if (format == Level.FIRST) {
             return length;
         }
@@ -218,7 +216,7 @@ final class FileHeaderRecord {
     }
 
     /** Allocates. */
-    int[] memberIds() {
-        return ClusterIdentity.memberIds(buffer, MEMBERS_OFFSET, memberCount());
+    Membership membership() {
+        return ClusterIdentity.decodeMembers(buffer, MEMBERS_OFFSET, memberCount());
     }
 }

@@ -5,8 +5,10 @@ import static org.agrona.BitUtil.SIZE_OF_INT;
 import static org.agrona.BitUtil.SIZE_OF_LONG;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
+import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -46,7 +48,7 @@ public final class FileStateRecord {
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH =
-            SECTIONS_OFFSET + SECTION_HEADER_LENGTH + NodeIdentity.MAX_MEMBERS * SIZE_OF_SHORT;
+            SECTIONS_OFFSET + SECTION_HEADER_LENGTH + Handshake.MAX_MEMBERS * SIZE_OF_SHORT;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int membersOffset;
@@ -68,15 +70,14 @@ public final class FileStateRecord {
         target.putLong(offset + TRIMMED_BEFORE_OFFSET, boundary.trimmedBefore(), LITTLE_ENDIAN);
         target.putShort(offset + LEVEL_OFFSET, (short) boundary.level(), LITTLE_ENDIAN);
         target.putShort(offset + SECTION_COUNT_OFFSET, (short) 1, LITTLE_ENDIAN);
-        final int[] memberIds = cluster.memberIds();
+        final Membership members = cluster.membership();
         final int section = offset + SECTIONS_OFFSET;
         target.putShort(section, (short) MEMBERS_SECTION, LITTLE_ENDIAN);
         target.putShort(section + SIZE_OF_SHORT, (short) 0, LITTLE_ENDIAN);
-        target.putInt(section + 2 * SIZE_OF_SHORT, memberIds.length * SIZE_OF_SHORT, LITTLE_ENDIAN);
-        for (int i = 0; i < memberIds.length; i++) {
-            target.putShort(section + SECTION_HEADER_LENGTH + i * SIZE_OF_SHORT, (short) memberIds[i], LITTLE_ENDIAN);
-        }
-        return SECTIONS_OFFSET + SECTION_HEADER_LENGTH + memberIds.length * SIZE_OF_SHORT;
+        target.putInt(section + 2 * SIZE_OF_SHORT, members.size() * SIZE_OF_SHORT, LITTLE_ENDIAN);
+        ClusterIdentity.encodeMembers(members, target, section + SECTION_HEADER_LENGTH);
+
+        return SECTIONS_OFFSET + SECTION_HEADER_LENGTH + members.size() * SIZE_OF_SHORT;
     }
 
     /** Wraps a whole record of this kind, whose checksum is right. */
@@ -150,7 +151,7 @@ public final class FileStateRecord {
         return new ClusterIdentity(
                 clusterIdHigh(),
                 clusterIdLow(),
-                ClusterIdentity.memberIds(buffer, membersOffset, membersLength / SIZE_OF_SHORT));
+                ClusterIdentity.decodeMembers(buffer, membersOffset, membersLength / SIZE_OF_SHORT));
     }
 
     /** The whole record. */

@@ -157,7 +157,7 @@ final class IndexedStart {
             throw replay.damaged(numbers[count], headerOffset, "the cluster was not founded before");
         }
         state.founded(
-                new ClusterIdentity(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow(), fileHeader.memberIds()));
+                new ClusterIdentity(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow(), fileHeader.membership()));
     }
 
     /** Copies a file's header to {@link #header} and wraps it. It must be of a version and format that we can read. */

@@ -1,6 +1,6 @@
 package io.quorumlog.log;
 
-import java.util.Arrays;
+import io.quorumlog.raft.Membership;
 
 /**
  * Checks whose log it is: every file's header, and the entry that founded the cluster, must agree. A node's start says
@@ -33,24 +33,23 @@ final class LogOwner {
             throw new ForeignLogException(files.name(file) + " is data of node " + header.nodeId()
                     + ", but this is node " + identity.nodeId() + ": give each node its own data directory");
         }
-        checkMembers(file, header.memberIds());
+        checkMembers(file, header.membership());
     }
 
     private NodeIdentity identityOf(final int file, final FileHeaderRecord header) {
-        final int[] memberIds = header.memberIds();
-        if (!NodeIdentity.isPossible(header.nodeId(), memberIds)) {
+        final Membership members = header.membership();
+        if (!NodeIdentity.isValid(header.nodeId(), members)) {
             throw new DamagedLogException(files.name(file) + " is damaged: its header is that of node "
-                    + header.nodeId() + " of members " + Arrays.toString(memberIds) + ", which can't be");
+                    + header.nodeId() + " of members " + members + ", which can't be");
         }
-        return new NodeIdentity(header.nodeId(), memberIds);
+        return new NodeIdentity(header.nodeId(), members);
     }
 
     /** Checks the members that a file names. */
-    void checkMembers(final int file, final int[] memberIds) {
-        if (!Arrays.equals(memberIds, identity.memberIds())) {
-            throw new ForeignLogException(
-                    files.name(file) + " is data of a cluster of members " + Arrays.toString(memberIds) + ", but "
-                            + source + " names members " + Arrays.toString(identity.memberIds()));
+    void checkMembers(final int file, final Membership members) {
+        if (!members.equals(identity.membership())) {
+            throw new ForeignLogException(files.name(file) + " is data of a cluster of members " + members + ", but "
+                    + source + " names members " + identity.membership());
         }
     }
 }

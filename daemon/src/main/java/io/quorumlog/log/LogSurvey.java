@@ -78,7 +78,7 @@ public final class LogSurvey {
         if (kind == RecordKind.FILE_HEADER) {
             header.wrap(record.buffer());
             format = header.format();
-            identity = new NodeIdentity(header.nodeId(), header.memberIds());
+            identity = new NodeIdentity(header.nodeId(), header.membership());
             if (surveys.isEmpty()) {
                 indexBefore = header.prevIndex();
             }

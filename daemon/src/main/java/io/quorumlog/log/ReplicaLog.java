@@ -3,6 +3,7 @@ package io.quorumlog.log;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
 import org.agrona.DirectBuffer;
 
@@ -521,8 +522,8 @@ public final class ReplicaLog implements RaftLog {
         return state.cluster() == null ? 0 : state.cluster().low();
     }
 
-    /** Ids of the cluster's members by the {@code CLUSTER} entry, ascending; null while there is none. Allocates. */
-    int[] clusterMembers() {
-        return state.cluster() == null ? null : state.cluster().memberIds();
+    /** Returns the members named by the {@code CLUSTER} entry, or null if there is none. */
+    Membership clusterMembers() {
+        return state.cluster() == null ? null : state.cluster().membership();
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.net;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
@@ -18,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
 /** Writes this member's handshake, and decides from the other end's handshake whether to refuse the connection. */
 final class Greeting {
     private final int nodeId;
-    private final int[] memberIds;
+    private final Membership members;
     private final NetSettings settings;
     private final PeerLinks links;
     private final ReplicaPort replica;
@@ -27,7 +28,7 @@ final class Greeting {
 
     Greeting(final NetSettings settings, final PeerLinks links, final ReplicaPort replica) {
         this.nodeId = settings.nodeId();
-        this.memberIds = settings.memberIds();
+        this.members = settings.membership();
         this.settings = settings;
         this.links = links;
         this.replica = replica;
@@ -46,7 +47,7 @@ final class Greeting {
                 .blank(replica.isBlank())
                 .refusesDouble(refusesDouble)
                 .incarnation(incarnation)
-                .members(memberIds)
+                .members(members.ids().toArray())
                 .levels(replica.speaks(), replica.level())
                 .settings(settings.maxEntryBytes(), settings.electionTimeoutMs(), !settings.fsync())
                 .retention(retention.bytes(), retention.ms())
@@ -91,7 +92,7 @@ final class Greeting {
                     + Handshake.PROTOCOL_VERSION;
         }
         if (!hasOurMembers(theirs)) {
-            return "its cluster has the members " + membersOf(theirs) + ", ours " + Arrays.toString(memberIds);
+            return "its cluster has the members " + membersOf(theirs) + ", ours " + members;
         }
         if (theirs.from() == nodeId) {
             return "it claims to be member " + theirs.from() + ", as this member is";
@@ -184,11 +185,11 @@ final class Greeting {
     }
 
     private boolean hasOurMembers(final Handshake theirs) {
-        if (theirs.memberCount() != memberIds.length) {
+        if (theirs.memberCount() != members.size()) {
             return false;
         }
-        for (int i = 0; i < memberIds.length; i++) {
-            if (theirs.member(i) != memberIds[i]) {
+        for (int i = 0; i < members.size(); i++) {
+            if (theirs.member(i) != members.id(i)) {
                 return false;
             }
         }

@@ -1,10 +1,11 @@
 package io.quorumlog.net;
 
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.raft.Membership;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * What the sockets of a node need to know.
@@ -61,15 +62,10 @@ public record NetSettings(
         }
     }
 
-    /** Ids of all members, this one too, ascending. */
-    int[] memberIds() {
-        final int[] ids = new int[peers.size() + 1];
-        ids[0] = nodeId;
-        for (int i = 0; i < peers.size(); i++) {
-            ids[i + 1] = peers.get(i).id();
-        }
-        Arrays.sort(ids);
-        return ids;
+    Membership membership() {
+        return Membership.of(
+                IntStream.concat(IntStream.of(nodeId), peers.stream().mapToInt(Peer::id))
+                        .toArray());
     }
 
     int electionTimeoutMs() {

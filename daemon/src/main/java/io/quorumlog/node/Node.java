@@ -14,6 +14,7 @@ import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.net.NetSettings;
 import io.quorumlog.net.TlsSettings;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.Replica;
@@ -178,7 +179,7 @@ final class Node {
         final ClusterSpec.Member self = config.self();
         final InetAddress bindAddress = bindAddress();
         final NodeIdentity identity =
-                new NodeIdentity(config.nodeId(), config.cluster().ids());
+                new NodeIdentity(config.nodeId(), Membership.of(config.cluster().ids()));
         try (ListeningPorts ports = openPorts(bindAddress, self);
                 EventLoop events = newLoop(bindAddress, ports)) {
             openHttp(bindAddress, events);

@@ -13,7 +13,6 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * A look at a data directory on which no node runs. It repairs nothing there, and only {@link TrustCopy} changes
@@ -82,7 +81,9 @@ sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, Trust
 
         private static String blank(final LogSurvey survey, final boolean isCopy, final boolean isUnderRepair) {
             if (survey.isCopy()
-                    || isCopy && !survey.isBlank() && survey.identity().memberIds().length > 1) {
+                    || isCopy
+                            && !survey.isBlank()
+                            && survey.identity().membership().size() > 1) {
                 return "yes, it is a copy, and may lack what the member has acknowledged since";
             }
             return isUnderRepair || survey.hasLostEntries() ? "yes, it lost entries" : survey.isBlank() ? "yes" : "no";
@@ -101,9 +102,7 @@ sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, Trust
             line(
                     output,
                     "members",
-                    IntStream.of(identity.memberIds())
-                            .mapToObj(Integer::toString)
-                            .collect(Collectors.joining(", ")));
+                    identity.membership().ids().mapToObj(Integer::toString).collect(Collectors.joining(", ")));
             line(output, "cluster", clusterId == null ? "not known yet" : clusterId);
             if (directory.isCopy(survey)) {
                 line(output, "copy", "yes, on which no node has run yet");

@@ -18,7 +18,7 @@ final class Candidate extends Role {
     Candidate(final Raft raft, final boolean transfer) {
         this.raft = raft;
         this.transfer = transfer;
-        votes = raft.newVotes();
+        votes = raft.blankState().newVotes();
     }
 
     @Override
@@ -38,7 +38,7 @@ final class Candidate extends Role {
         }
         asked = true;
         askedNs = raft.nowNs();
-        votes.vote(raft.members().self(), true);
+        votes.vote(raft.selfSlot(), true);
         if (votes.isWon()) {
             raft.becomeLeader(false, votes.votes(raft.members()));
             return;
@@ -67,8 +67,9 @@ final class Candidate extends Role {
     /** Whether waiting is of no use: too few of the connected members have not refused. */
     private boolean hasNoChance() {
         int possible = 0;
-        for (int slot = 0; slot < raft.members().count(); slot++) {
-            if (!votes.hasRefused(slot) && (slot == raft.members().self() || raft.isConnected(slot))) {
+        for (int slot = 0; slot < raft.members().size(); slot++) {
+            if (!votes.hasRefused(slot)
+                    && (slot == raft.selfSlot() || raft.connections().isUp(slot))) {
                 possible++;
             }
         }
@@ -84,7 +85,7 @@ final class Candidate extends Role {
 
     @Override
     long deadlineNs() {
-        final long deadlineNs = raft.electionDeadlineNs();
+        final long deadlineNs = raft.electionTimer().deadlineNs();
         return asked ? Math.min(deadlineNs, askedNs + raft.config().longestCampaignNs()) : deadlineNs;
     }
 

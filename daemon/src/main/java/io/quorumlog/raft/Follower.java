@@ -92,7 +92,7 @@ final class Follower extends Role {
             replyOwed = true;
         }
         raft.commitUpTo(Math.min(message.leaderCommit(), verifiedIndex));
-        if (message.endsBlankness() && raft.endBlankness(leaderId)) {
+        if (message.endsBlankness() && raft.endBlankState(leaderId)) {
             replyOwed = true;
         }
     }
@@ -121,7 +121,7 @@ final class Follower extends Role {
             throw new ProtocolException("no log can begin with " + message);
         }
         if (base > log.lastIndex() || base >= log.baseIndex() && log.termAt(base) != state.term()) {
-            if (!raft.hasRoom()) {
+            if (!log.acceptsEntries()) {
                 return;
             }
             Invariant.checkAgreement(
@@ -129,7 +129,7 @@ final class Follower extends Role {
                     "a leader contradicts what is committed (base, commit)",
                     base,
                     raft.commitIndex());
-            raft.beginAt(state);
+            raft.installSnapshot(state);
         }
         refusalOwed = false;
         verifiedIndex = Math.max(verifiedIndex, base);
@@ -158,7 +158,7 @@ final class Follower extends Role {
                 continue; // It was trimmed, so it was committed.
             }
             if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
-                if (!raft.hasRoom() || entry.kind() == RecordKind.CLIENT && !log.hasSpaceForClientEntry(true)) {
+                if (!log.acceptsEntries() || entry.kind() == RecordKind.CLIENT && !log.hasSpaceForClientEntry(true)) {
                     return index;
                 }
                 if (!entry.isIntact(crc)) {
@@ -209,14 +209,15 @@ final class Follower extends Role {
         if (up) {
             repliedMatch = 0;
         } else if (earlyDeadlineNs == NEVER) {
-            campaignAfter(raft.campaignTurnNs(leaderId), "the leader's connection broke");
+            campaignAfter(raft.electionTimer().staggerNs(leaderId), "the leader's connection broke");
         }
     }
 
     /** Gives the candidate that got this member's pre-vote a head start: two that campaign at once split the votes. */
     void yieldToCandidate() {
         if (earlyDeadlineNs != NEVER) {
-            earlyDeadlineNs = Math.max(earlyDeadlineNs, raft.nowNs() + raft.headStartNs());
+            earlyDeadlineNs = Math.max(
+                    earlyDeadlineNs, raft.nowNs() + raft.electionTimer().headStartNs());
         }
     }
 
@@ -236,7 +237,7 @@ final class Follower extends Role {
 
     @Override
     long deadlineNs() {
-        return handedOver ? raft.nowNs() : Math.min(raft.electionDeadlineNs(), earlyDeadlineNs);
+        return handedOver ? raft.nowNs() : Math.min(raft.electionTimer().deadlineNs(), earlyDeadlineNs);
     }
 
     @Override

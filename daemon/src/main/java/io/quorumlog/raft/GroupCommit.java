@@ -1,11 +1,12 @@
 package io.quorumlog.raft;
 
 /**
- * Decides when a leader's new entries leave as a batch, for the followers and for its own disk.
+ * Group commit: decides when a leader releases new entries as one batch, to its followers and to its own disk.
  *
- * <p>A batch costs each member a flush and several wake-ups, however small it is. Many clients with one append each would
- * make many small ones. So their entries are held while the batch before is uncommitted. The clients that its commit
- * answers are about to append again. Entries are held for these, too, but only for as long as each turn brings more.
+ * <p>However small a batch is, it costs each member a flush and several wake-ups, and many clients with one append each
+ * would produce many small batches. So entries are held while the previous batch is uncommitted. The clients that its
+ * commit answers are about to append again, so entries are held for them too, but only while each loop iteration brings
+ * more.
  */
 final class GroupCommit {
     private static final long NEVER = Long.MAX_VALUE;
@@ -19,7 +20,7 @@ final class GroupCommit {
     private long seenCommitIndex;
     /** The log's end once each client that the last commit answered has appended again. */
     private long expectedIndex;
-    /** When the entries that are held leave at the latest. */
+    /** The latest time at which held entries are released. */
     private long untilNs = NEVER;
 
     private long deadlineNs = NEVER;
@@ -29,12 +30,12 @@ final class GroupCommit {
     }
 
     /**
-     * To be called once a turn, before anything is sent.
+     * Called once per loop iteration, before anything is sent.
      *
-     * @param appendedBytes of all entries that this leader has appended
-     * @param isUrgent whether something else must leave now
+     * @param appendedBytes the total size of all entries that this leader has appended
+     * @param isUrgent true if another message must be sent now
      */
-    void onTurn(
+    void onIteration(
             final long nowNs,
             final long lastIndex,
             final long commitIndex,
@@ -53,9 +54,9 @@ final class GroupCommit {
         untilNs = Math.min(untilNs, nowNs + RaftLimits.GATHER_NS);
         final boolean isWorthIt = lastBatchEntries + entries >= RaftLimits.GATHER_FROM_ENTRIES
                 && appendedBytes - releasedBytes < RaftLimits.GATHER_BYTES;
-        final boolean isBatchUnderWay = commitIndex < releasedIndex;
-        if (isWorthIt && !isUrgent && nowNs < untilNs && (isBatchUnderWay || hasMoved && lastIndex < expectedIndex)) {
-            deadlineNs = isBatchUnderWay ? untilNs : nowNs;
+        final boolean isBatchInFlight = commitIndex < releasedIndex;
+        if (isWorthIt && !isUrgent && nowNs < untilNs && (isBatchInFlight || hasMoved && lastIndex < expectedIndex)) {
+            deadlineNs = isBatchInFlight ? untilNs : nowNs;
             return;
         }
         releasedIndex = lastIndex;
@@ -75,7 +76,7 @@ final class GroupCommit {
         return isHolding() && index > releasedIndex;
     }
 
-    /** When the next turn is due at the latest. */
+    /** Returns the latest time for the next loop iteration. */
     long deadlineNs() {
         return deadlineNs;
     }

@@ -1,39 +1,54 @@
 package io.quorumlog.raft;
 
 /**
- * The members' election timeouts, which differ while somebody changes the setting on one member after the other. Each
- * tells its own in its greeting; those of the first version don't.
+ * The members' election timeouts, and the intervals that follow from them. The timeouts differ during a rolling change
+ * of the setting. Each member reports its own in the handshake, except members of release 0.1.
  */
 final class MemberTimeouts {
     private static final long UNKNOWN = 0;
 
+    private final RaftConfig config;
+    private final Connections connections;
     private final long[] timeoutsNs;
 
-    MemberTimeouts(final Members members, final long ownNs) {
-        timeoutsNs = new long[members.count()];
-        timeoutsNs[members.self()] = ownNs;
+    MemberTimeouts(final RaftConfig config, final Connections connections) {
+        this.config = config;
+        this.connections = connections;
+        timeoutsNs = new long[config.membership().size()];
+        timeoutsNs[config.selfSlot()] = config.electionTimeoutNs();
     }
 
-    /** @param timeoutNs 0 if the member does not say */
-    void told(final int slot, final long timeoutNs) {
+    /** Records a member's timeout, which is 0 if the member does not report it. */
+    void set(final int slot, final long timeoutNs) {
         timeoutsNs[slot] = timeoutNs;
     }
 
-    boolean isKnown(final int slot) {
-        return timeoutsNs[slot] != UNKNOWN;
+    /** Returns the heartbeat interval of an active leader. Every follower gets two heartbeats within its timeout. */
+    long heartbeatNs() {
+        return Math.min(config.heartbeatNs(), shortestNs() / 2);
     }
 
-    boolean areAllKnown() {
+    /** Returns the heartbeat interval of a quiescent leader. */
+    long quiescentHeartbeatNs() {
         for (int slot = 0; slot < timeoutsNs.length; slot++) {
-            if (!isKnown(slot)) {
-                return false;
+            if (connections.isUp(slot) && timeoutsNs[slot] == UNKNOWN) {
+                return heartbeatNs();
             }
         }
-        return true;
+        return Math.max(heartbeatNs(), shortestNs() / RaftLimits.REST_HEARTBEAT_SHARE);
     }
 
-    /** The shortest that is known. */
-    long shortestNs() {
+    /** Returns an upper bound on how long any candidate keeps counting votes. */
+    long maxCampaignNs() {
+        for (final long timeoutNs : timeoutsNs) {
+            if (timeoutNs == UNKNOWN) {
+                return RaftLimits.UNKNOWN_CAMPAIGN_NS;
+            }
+        }
+        return config.longestCampaignNs() * 3 / 2;
+    }
+
+    private long shortestNs() {
         long shortestNs = Long.MAX_VALUE;
         for (final long timeoutNs : timeoutsNs) {
             if (timeoutNs != UNKNOWN) {

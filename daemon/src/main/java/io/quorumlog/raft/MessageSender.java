@@ -9,11 +9,11 @@ import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Builds all messages that a member sends, with what it says of itself in each, and is their only way out. */
+/** Encodes and sends all Raft messages, and checks that none names a term that is not durable. */
 final class MessageSender {
     private final Raft raft;
     private final RaftEffects effects;
-    private final Members members;
+    private final Membership members;
 
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[128]);
     private final VoteRequest voteRequest = new VoteRequest();
@@ -29,7 +29,6 @@ final class MessageSender {
         members = raft.members();
     }
 
-    /** The only exit for messages. */
     private void send(final int to, final PeerMessage message) {
         checkTermIsDurable();
         effects.send(to, message);
@@ -40,8 +39,8 @@ final class MessageSender {
     }
 
     void requestVotes(final boolean preVote, final boolean transfer) {
-        for (int slot = 0; slot < members.count(); slot++) {
-            if (slot != members.self()) {
+        for (int slot = 0; slot < members.size(); slot++) {
+            if (slot != raft.selfSlot()) {
                 requestVote(slot, preVote, transfer);
             }
         }
@@ -57,7 +56,7 @@ final class MessageSender {
                 .blank(raft.isBlank());
         send(members.id(slot), voteRequest);
         if (preVote) {
-            raft.onPreVoteAsked(slot);
+            raft.electionTimer().onPreVoteSent(slot, raft.nowNs());
         }
     }
 
@@ -101,11 +100,11 @@ final class MessageSender {
 
     /** Sends a message without entries: a heartbeat, or a probe of a follower that may already hold the whole log. */
     void sendAppendEntries(final int to, final long prevIndex, final long round, final boolean endsBlankness) {
-        send(to, appendEntriesBehind(prevIndex, round, endsBlankness));
+        send(to, appendEntriesAfter(prevIndex, round, endsBlankness));
     }
 
-    /** Sends what a log begins with that ends before this one's first entry. Returns whether the connection took it. */
-    boolean sendStartLog(final int to, final long round) {
+    /** Sends the snapshot to a follower that needs trimmed entries. Returns true if the connection accepted it. */
+    boolean sendSnapshot(final int to, final long round) {
         checkTermIsDurable();
         return effects.sendBegin(
                 to,
@@ -113,15 +112,15 @@ final class MessageSender {
                         .round(round));
     }
 
-    /** Sends entries from {@code firstIndex} on. Returns the index of the last one that the connection took. */
+    /** Sends entries from {@code firstIndex} on. Returns the index of the last one that the connection accepted. */
     long sendAppendEntries(
             final int to, final long firstIndex, final long round, final boolean endsBlankness, final int maxBytes) {
         checkTermIsDurable();
-        final AppendEntries message = appendEntriesBehind(firstIndex - 1, round, endsBlankness);
+        final AppendEntries message = appendEntriesAfter(firstIndex - 1, round, endsBlankness);
         return effects.sendEntries(to, message, firstIndex, maxBytes);
     }
 
-    private AppendEntries appendEntriesBehind(final long prevIndex, final long round, final boolean endsBlankness) {
+    private AppendEntries appendEntriesAfter(final long prevIndex, final long round, final boolean endsBlankness) {
         return appendEntries
                 .wrapAndEncode(scratch, 0, raft.config().memberId(), raft.term())
                 .prevIndex(prevIndex)

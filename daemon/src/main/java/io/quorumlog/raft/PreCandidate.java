@@ -22,7 +22,7 @@ final class PreCandidate extends Role {
         this.raft = raft;
         this.predecessor = predecessor;
         sinceNs = raft.nowNs();
-        votes = raft.newVotes();
+        votes = raft.blankState().newVotes();
     }
 
     /** When this round of pre-votes began. */
@@ -42,7 +42,7 @@ final class PreCandidate extends Role {
 
     @Override
     void begin() {
-        votes.vote(raft.members().self(), true);
+        votes.vote(raft.selfSlot(), true);
         if (isWon()) {
             campaign("the only member");
         } else {
@@ -100,7 +100,9 @@ final class PreCandidate extends Role {
      * which began earlier.
      */
     private long endNs() {
-        return isTransfer() ? sinceNs + raft.config().electionTimeoutNs() : raft.electionDeadlineNs();
+        return isTransfer()
+                ? sinceNs + raft.config().electionTimeoutNs()
+                : raft.electionTimer().deadlineNs();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorumlog.raft;
 /**
  * Finds what a majority says. Indexes are put in order; votes are a set, so that a vote that arrives twice counts once.
  */
-final class Quorum {
+public final class Quorum {
     private final long[] sorted;
     private final boolean[] granted;
     private final boolean[] refused;
@@ -21,8 +21,8 @@ final class Quorum {
         refused = new boolean[members];
     }
 
-    /** Members that a decision needs. */
-    static int majority(final int members) {
+    /** Returns the size of a majority. */
+    public static int majority(final int members) {
         return members / 2 + 1;
     }
 
@@ -66,7 +66,7 @@ final class Quorum {
     }
 
     /** The members that granted their votes, as text for the log. */
-    String votes(final Members members) {
+    String votes(final Membership members) {
         final StringBuilder text = new StringBuilder("votes ");
         for (int slot = 0; slot < granted.length; slot++) {
             if (granted[slot]) {

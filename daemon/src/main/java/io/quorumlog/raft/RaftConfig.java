@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
  * The core's settings, which never change.
  *
  * @param memberId this member
- * @param memberIds all members, ascending, this one among them
+ * @param membership all members, including this one
  * @param heartbeatNs longest time between two messages of a leader that is not at rest
  * @param electionTimeoutNs shortest time without a leader after which a follower campaigns; each wait is drawn from one
  *     to two of it (thesis 3.4)
@@ -17,15 +17,20 @@ import org.agrona.DirectBuffer;
  */
 public record RaftConfig(
         int memberId,
-        int[] memberIds,
+        Membership membership,
         long heartbeatNs,
         long electionTimeoutNs,
         long longestCampaignNs,
         DirectBuffer clusterIdentity) {
     public RaftConfig {
-        if (memberIds.length == 0 || heartbeatNs <= 0 || electionTimeoutNs < 2 * heartbeatNs) {
+        Invariant.check(membership.contains(memberId), "this member is not among the members");
+        if (heartbeatNs <= 0 || electionTimeoutNs < 2 * heartbeatNs) {
             throw new IllegalArgumentException(
                     "heartbeatNs=" + heartbeatNs + " electionTimeoutNs=" + electionTimeoutNs);
         }
+    }
+
+    int selfSlot() {
+        return membership.slotOf(memberId);
     }
 }

@@ -19,7 +19,8 @@ final class VoteInquiries {
     private record Inquiry(int candidate, long lastTerm, long lastIndex, boolean transfer) {}
 
     private final Raft raft;
-    private final Members members;
+    private final VotePolicy policy;
+    private final Membership members;
     /** The inquiry of this blank member in the current term, the first and only one; null if there is none. */
     private Inquiry own;
 
@@ -29,27 +30,18 @@ final class VoteInquiries {
     /** By the slot of the blank member that asks: the inquiry to answer as soon as this member's term is durable. */
     private final Inquiry[] owed;
 
-    VoteInquiries(final Raft raft, final Members members) {
+    VoteInquiries(final Raft raft, final VotePolicy policy) {
         this.raft = raft;
-        this.members = members;
-        granted = new boolean[members.count()];
-        owed = new Inquiry[members.count()];
+        this.policy = policy;
+        members = raft.members();
+        granted = new boolean[members.size()];
+        owed = new Inquiry[members.size()];
     }
 
     // The blank member asks.
 
-    /** A member, neither this one nor the candidate, that is not connected; {@link Raft#NONE} if all are. */
-    int missingBeside(final int candidate) {
-        for (int slot = 0; slot < granted.length; slot++) {
-            if (isAsked(slot, candidate) && !raft.isConnected(slot)) {
-                return members.id(slot);
-            }
-        }
-        return Raft.NONE;
-    }
-
     private boolean isAsked(final int slot, final int candidate) {
-        return slot != members.self() && members.id(slot) != candidate;
+        return slot != raft.selfSlot() && members.id(slot) != candidate;
     }
 
     /**
@@ -62,7 +54,7 @@ final class VoteInquiries {
             Arrays.fill(granted, false);
             asked = false;
             over = false;
-            final int missing = missingBeside(candidate);
+            final int missing = raft.connections().firstMissingExcept(candidate);
             if (missing != Raft.NONE) {
                 refuse("member " + missing + " is not connected");
             }
@@ -105,8 +97,8 @@ final class VoteInquiries {
             }
         }
         over = true;
-        if (raft.mayVoteFor(own.candidate, own.lastTerm, own.lastIndex)) {
-            raft.voteFor(own.candidate);
+        if (policy.mayVoteFor(own.candidate, own.lastTerm, own.lastIndex)) {
+            policy.grantVote(own.candidate);
         }
     }
 
@@ -117,7 +109,7 @@ final class VoteInquiries {
 
     private void refuse(final String reason) {
         over = true;
-        raft.withholdVote(own.candidate, raft.term(), reason);
+        policy.withholdVote(own.candidate, raft.term(), reason);
     }
 
     // Another one answers.
@@ -136,7 +128,7 @@ final class VoteInquiries {
                     .sendInquiryAnswer(
                             slot,
                             inquiry.candidate,
-                            raft.mayVoteFor(inquiry.candidate, inquiry.lastTerm, inquiry.lastIndex));
+                            policy.mayVoteFor(inquiry.candidate, inquiry.lastTerm, inquiry.lastIndex));
         }
     }
 

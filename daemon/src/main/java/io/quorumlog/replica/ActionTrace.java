@@ -8,6 +8,7 @@ import io.quorumlog.codec.peer.TimeoutNow;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.raft.RaftLog;
 import io.quorumlog.raft.RoleKind;
@@ -63,14 +64,14 @@ final class ActionTrace extends CoreTrace {
     private long requestedRound;
     private long confirmedRound;
 
-    ActionTrace(final int memberId, final int[] memberIds, final ReplicaLog log, final TraceOutput output) {
+    ActionTrace(final int memberId, final Membership members, final ReplicaLog log, final TraceOutput output) {
         super(log);
         this.memberId = memberId;
         this.output = output;
         lines = new TraceLines(memberId);
         term = log.term();
         begin("Restart")
-                .field("members", memberIds)
+                .field("members", members.ids().toArray())
                 .field("votedFor", log.votedFor())
                 .field("blank", log.isBlank())
                 .field("lostEntries", log.hasLostEntries())

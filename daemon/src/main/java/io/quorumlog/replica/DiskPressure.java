@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ final class DiskPressure {
     private static final long NO_REQUEST = -1;
 
     private final ReplicaConfig config;
+    private final Membership members;
     private final ReplicaLog log;
     private final DiskSpace disk;
     // By slot: the match index at which a member asked for space because of retain-free-bytes, or of retain-bytes.
@@ -40,9 +42,10 @@ final class DiskPressure {
 
     DiskPressure(final ReplicaConfig config, final ReplicaLog log, final DiskSpace disk, final long nowNs) {
         this.config = config;
+        members = config.membership();
         this.log = log;
         this.disk = disk;
-        nearlyFull = new boolean[config.members().size()];
+        nearlyFull = new boolean[members.size()];
         belowFreeBytesAt = new long[nearlyFull.length];
         overSizeLimitAt = new long[nearlyFull.length];
         forgetReports();
@@ -96,7 +99,7 @@ final class DiskPressure {
     // All disks, as a leader knows them.
 
     void onReply(final int member, final AppendReply reply) {
-        final int slot = config.slotOf(member);
+        final int slot = members.slotOf(member);
         if (slot >= 0) {
             belowFreeBytesAt[slot] = reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
             overSizeLimitAt[slot] = reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
@@ -105,7 +108,7 @@ final class DiskPressure {
     }
 
     void forgetReport(final int member) {
-        final int slot = config.slotOf(member);
+        final int slot = members.slotOf(member);
         belowFreeBytesAt[slot] = NO_REQUEST;
         overSizeLimitAt[slot] = NO_REQUEST;
         nearlyFull[slot] = false;
@@ -143,7 +146,7 @@ final class DiskPressure {
         }
         for (int slot = 0; slot < askedAt.length; slot++) {
             if (askedAt[slot] >= log.trimIndex()) {
-                return config.members().get(slot).id();
+                return members.id(slot);
             }
         }
         return isOwnNeed && !log.isTrimUnderWay() ? config.memberId() : 0;

@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.LevelMessages;
@@ -18,6 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Levels {
     private final ReplicaConfig config;
+    private final Membership members;
     private final ReplicaLog log;
     private final PeerSettings peers;
     private final int self;
@@ -41,11 +43,12 @@ final class Levels {
             final UnsafeBuffer identity,
             final long nowNs) {
         this.config = config;
+        members = config.membership();
         this.log = log;
         this.peers = peers;
         this.identity = identity;
-        self = config.slotOf(config.memberId());
-        speaks = new int[config.members().size()];
+        self = members.slotOf(config.memberId());
+        speaks = new int[members.size()];
         supports = new int[speaks.length];
         connected = new boolean[speaks.length];
         sinceNs = new long[speaks.length];
@@ -61,12 +64,12 @@ final class Levels {
 
     /** What a member speaks, as it said when it was connected last; 0 if it never was. */
     int speaks(final int member) {
-        return member == config.memberId() ? ownLevel() : speaks[config.slotOf(member)];
+        return member == config.memberId() ? ownLevel() : speaks[members.slotOf(member)];
     }
 
     /** The newest level of a member's version, as it said when it was connected last; 0 if it never was. */
     int supports(final int member) {
-        return member == config.memberId() ? Level.NEWEST : supports[config.slotOf(member)];
+        return member == config.memberId() ? Level.NEWEST : supports[members.slotOf(member)];
     }
 
     /** A member that does not agree to the level that retention needs, this one first; 0 if none is known. */
@@ -76,7 +79,7 @@ final class Levels {
         }
         for (int slot = 0; slot < speaks.length; slot++) {
             if (speaks[slot] != 0 && speaks[slot] < Level.RETENTION) {
-                return config.members().get(slot).id();
+                return members.id(slot);
             }
         }
         return 0;
@@ -97,7 +100,7 @@ final class Levels {
     }
 
     void onGreeting(final int member, final MemberSettings settings, final long nowNs) {
-        final int slot = config.slotOf(member);
+        final int slot = members.slotOf(member);
         final int level = settings.speaks();
         supports[slot] = settings.supports();
         if (level != speaks[slot]) {
@@ -107,7 +110,7 @@ final class Levels {
     }
 
     void onConnection(final int member, final boolean up) {
-        connected[config.slotOf(member)] = up;
+        connected[members.slotOf(member)] = up;
         encodeIdentity();
     }
 
@@ -115,7 +118,7 @@ final class Levels {
     private void encodeIdentity() {
         final int level = areAllConnected() ? spokenByAll() : Level.FIRST;
         final int length = new ClusterIdentity(
-                        config.newClusterIdHigh(), config.newClusterIdLow(), config.memberIds(), level)
+                        config.newClusterIdHigh(), config.newClusterIdLow(), config.membership(), level)
                 .encode(identityBytes, 0);
         identity.wrap(identityBytes, 0, length);
     }

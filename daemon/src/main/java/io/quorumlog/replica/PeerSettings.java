@@ -38,7 +38,7 @@ final class PeerSettings {
     }
 
     private boolean isPeer(final int id) {
-        return id != config.memberId() && config.slotOf(id) >= 0;
+        return id != config.memberId() && config.membership().contains(id);
     }
 
     void onGreeting(final int member, final MemberSettings settings) {

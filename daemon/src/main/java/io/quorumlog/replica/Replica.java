@@ -22,7 +22,6 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.LevelMessages;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -96,14 +95,14 @@ public final class Replica implements ReplicaPort {
         catchUp = new CatchUp(log, config.electionTimeoutNs());
         final RaftConfig raftConfig = new RaftConfig(
                 config.memberId(),
-                config.memberIds(),
+                config.membership(),
                 config.heartbeatNs(),
                 config.electionTimeoutNs(),
                 config.longestCampaignNs(),
                 identity);
         trace = traceOutput == null
                 ? new CoreTrace(log)
-                : new ActionTrace(config.memberId(), config.memberIds(), log, traceOutput);
+                : new ActionTrace(config.memberId(), config.membership(), log, traceOutput);
         raft = new Raft(
                 raftConfig,
                 trace.log(),
@@ -179,16 +178,16 @@ public final class Replica implements ReplicaPort {
         final ClusterIdentity theirs = entry.kind() == RecordKind.CLUSTER
                 ? ClusterIdentity.decode(entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength())
                 : null;
-        if (theirs == null || !Arrays.equals(theirs.memberIds(), config.memberIds())) {
+        if (theirs == null || !theirs.membership().equals(config.membership())) {
             throw new ProtocolException("member " + from + " replicates the first entry of "
                     + (theirs == null ? "no cluster" : theirs) + ", but the members are "
-                    + Arrays.toString(config.memberIds()));
+                    + config.membership());
         }
         final boolean isFixed = commands.isClusterKnown() || log.lastIndex() > 0 && log.termAt(1) == entry.term();
         if (isFixed && (theirs.high() != log.clusterIdHigh() || theirs.low() != log.clusterIdLow())) {
             throw new ProtocolException(
                     "member " + from + " replicates the first entry of " + theirs + ", but this one is of "
-                            + new ClusterIdentity(log.clusterIdHigh(), log.clusterIdLow(), config.memberIds()));
+                            + new ClusterIdentity(log.clusterIdHigh(), log.clusterIdLow(), config.membership()));
         }
     }
 
@@ -201,9 +200,9 @@ public final class Replica implements ReplicaPort {
         final ClusterIdentity theirs = begin.cluster();
         final boolean isOurs = !commands.isClusterKnown()
                 || theirs.high() == log.clusterIdHigh() && theirs.low() == log.clusterIdLow();
-        if (!isOurs || !Arrays.equals(theirs.memberIds(), config.memberIds())) {
+        if (!isOurs || !theirs.membership().equals(config.membership())) {
             throw new ProtocolException("member " + from + " sends the begin of a log of " + theirs
-                    + ", but the members are " + Arrays.toString(config.memberIds()) + ", of cluster "
+                    + ", but the members are " + config.membership() + ", of cluster "
                     + ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()));
         }
     }
@@ -332,7 +331,8 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public boolean handOver(final IntPredicate isFit) {
-        return Arrays.stream(config.memberIds())
+        return config.membership()
+                .ids()
                 .filter(member -> member != config.memberId() && isFit.test(member))
                 .boxed()
                 .sorted(Comparator.comparingLong(raft::matchIndex).reversed())

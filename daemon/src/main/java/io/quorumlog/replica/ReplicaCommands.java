@@ -5,6 +5,7 @@ import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
@@ -26,7 +27,7 @@ final class ReplicaCommands implements ReplicatedLog {
     private final Levels levels;
     private final Retention retention;
     private final ReplicaStatus status;
-    private final int[] memberIds;
+    private final Membership members;
     private long nowNs;
 
     ReplicaCommands(
@@ -50,7 +51,7 @@ final class ReplicaCommands implements ReplicatedLog {
         this.retention = retention;
         this.status = status;
         this.nowNs = nowNs;
-        memberIds = config.memberIds();
+        members = config.membership();
     }
 
     void time(final long now) {
@@ -163,8 +164,8 @@ final class ReplicaCommands implements ReplicatedLog {
     @Override
     public long connectedMembers() {
         long connected = 0;
-        for (int i = 0; i < memberIds.length; i++) {
-            connected |= isConnected(memberIds[i]) ? 1L << i : 0;
+        for (int i = 0; i < members.size(); i++) {
+            connected |= isConnected(members.id(i)) ? 1L << i : 0;
         }
         return connected;
     }

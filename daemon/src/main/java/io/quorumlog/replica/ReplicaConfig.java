@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.raft.Membership;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -78,17 +79,8 @@ public record ReplicaConfig(
     /** A member and its addresses as people write them, {@code host:port}. */
     public record Member(int id, String peerAddress, String clientAddress) {}
 
-    /** The members' ids, ascending. */
-    public int[] memberIds() {
-        return members.stream().mapToInt(Member::id).toArray();
-    }
-
-    /** Place of a member among {@link #members}; -1 if it is none. */
-    int slotOf(final int id) {
-        int slot = members.size() - 1;
-        while (slot >= 0 && members.get(slot).id() != id) {
-            slot--;
-        }
-        return slot;
+    /** Returns the members without their addresses. Allocates. */
+    public Membership membership() {
+        return Membership.of(members.stream().mapToInt(Member::id).toArray());
     }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.metrics.CommitTimes;
 import io.quorumlog.metrics.ReplicaFigures;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
@@ -10,7 +11,7 @@ import io.quorumlog.status.NodeStatus;
 final class ReplicaMeasures {
     private final Raft raft;
     private final int memberId;
-    private final int[] memberIds;
+    private final Membership members;
     private final CommitTimes times;
     private int lastLeaderId = Raft.NONE;
     private long leaderChangesTotal;
@@ -18,8 +19,8 @@ final class ReplicaMeasures {
     ReplicaMeasures(final ReplicaConfig config, final Raft raft) {
         this.raft = raft;
         memberId = config.memberId();
-        memberIds = config.memberIds();
-        times = new CommitTimes(memberIds.length);
+        members = config.membership();
+        times = new CommitTimes(members.size());
     }
 
     /** To be called at the end of a turn's work. */
@@ -34,9 +35,9 @@ final class ReplicaMeasures {
         }
         times.appended(raft.term(), lastIndex, nowNs);
         times.committed(raft.commitIndex(), nowNs);
-        for (int i = 0; i < memberIds.length; i++) {
-            if (memberIds[i] != memberId) {
-                times.acknowledged(i, raft.matchIndex(memberIds[i]), nowNs);
+        for (int i = 0; i < members.size(); i++) {
+            if (members.id(i) != memberId) {
+                times.acknowledged(i, raft.matchIndex(members.id(i)), nowNs);
             }
         }
     }

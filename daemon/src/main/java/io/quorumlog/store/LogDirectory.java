@@ -129,7 +129,8 @@ public final class LogDirectory implements AutoCloseable {
         final boolean isToBeVerified = Files.exists(verify);
         final int filesRead = isToBeVerified || repair.isUnderWay() ? Integer.MAX_VALUE : FILES_READ;
         // Nobody else remembers what a cluster of one has promised, so its copy is believed.
-        final boolean isForgetful = origin == Origin.COPY && identity.memberIds().length > 1;
+        final boolean isForgetful =
+                origin == Origin.COPY && identity.membership().size() > 1;
         long cutAt = Long.MAX_VALUE;
         while (true) {
             try {
@@ -143,7 +144,7 @@ public final class LogDirectory implements AutoCloseable {
                 }
                 if (!repair.isUnderWay()) {
                     origin = origin.forLevel(recovered.level());
-                    return origin.isRestored() && identity.memberIds().length > 1 ? recovered.asCopy() : recovered;
+                    return origin.isRestored() && identity.membership().size() > 1 ? recovered.asCopy() : recovered;
                 }
                 if (!recovered.needsRepair()) {
                     return isForgetful ? recovered.asCopy() : recovered.withLostEntries();
@@ -175,7 +176,7 @@ public final class LogDirectory implements AutoCloseable {
     static boolean canBeMadeGood(final DamagedLogException damage, final NodeIdentity identity, final Origin origin) {
         return damage.position() != RecordStream.NONE
                 && damage.soundIndex() > 0
-                && identity.memberIds().length
+                && identity.membership().size()
                         >= (origin == Origin.COPY ? SMALLEST_CLUSTER_WITH_OTHERS : SMALLEST_CLUSTER_THAT_REPAIRS);
     }
 

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.raft.Membership;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +67,7 @@ final class LayoutTest {
     @Test
     void fileHeader() {
         final UnsafeBuffer cluster = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, new int[] {1, 2, 3}).encode(cluster, 0)];
+        final byte[] payload = new byte[new ClusterIdentity(5, 6, Membership.of(1, 2, 3)).encode(cluster, 0)];
         cluster.getBytes(0, payload);
         fixture.log.persistHardState(7, 3, false);
         fixture.append(RecordKind.CLUSTER, payload, 1_000);
@@ -191,7 +192,7 @@ final class LayoutTest {
     @Test
     void clusterIdentity() {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[200]);
-        final ClusterIdentity identity = new ClusterIdentity(5, 6, new int[] {65_535, 1});
+        final ClusterIdentity identity = new ClusterIdentity(5, 6, Membership.of(65_535, 1));
 
         final int length = identity.encode(bytes, 10);
 
@@ -206,7 +207,7 @@ final class LayoutTest {
         assertNull(ClusterIdentity.decode(bytes, 10, length + 1));
         assertNull(ClusterIdentity.decode(bytes, 10, 0));
         assertNull(ClusterIdentity.decode(new UnsafeBuffer(new byte[18]), 0, 18));
-        assertThrows(IllegalArgumentException.class, () -> new ClusterIdentity(0, 0, new int[] {1}));
+        assertThrows(IllegalArgumentException.class, () -> new ClusterIdentity(0, 0, Membership.of(1)));
         assertEquals("00000000000000050000000000000006", ClusterIdentity.idText(5, 6));
     }
 

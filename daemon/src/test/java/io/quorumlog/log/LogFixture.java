@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A log on a stream in memory, and short ways to write to it, crash it and start it again. */
 final class LogFixture {
-    static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2, 3});
+    static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
 
     final MemoryRecordStream stream;
     ReplicaLog log;

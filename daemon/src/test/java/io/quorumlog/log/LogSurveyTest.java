@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.raft.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class LogSurveyTest {
     private static final int FILE_BYTES = 2 * 1024;
-    private static final ClusterIdentity CLUSTER = new ClusterIdentity(0xABCL, 0xDEFL, new int[] {1, 2, 3});
+    private static final ClusterIdentity CLUSTER = new ClusterIdentity(0xABCL, 0xDEFL, Membership.of(1, 2, 3));
 
     private final LogFixture fixture = new LogFixture(FILE_BYTES);
 
@@ -167,7 +168,7 @@ final class LogSurveyTest {
     void logIsWhoeverItsFirstHeaderSaysAndAllOfIt() {
         appendMany(120);
         final MemoryRecordStream foreign = new MemoryRecordStream(FILE_BYTES);
-        final NodeIdentity other = new NodeIdentity(9, new int[] {7, 8, 9});
+        final NodeIdentity other = new NodeIdentity(9, Membership.of(7, 8, 9));
         final RecoveredLog recovered = Recovery.recover(foreign.storedFiles(), other);
         foreign.reopen(recovered);
         final ReplicaLog log = new ReplicaLog(foreign, recovered, other);

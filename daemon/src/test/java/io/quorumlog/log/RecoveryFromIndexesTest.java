@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.raft.Membership;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -119,7 +120,7 @@ final class RecoveryFromIndexesTest {
         void found() {
             final ExpandableArrayBuffer cluster = new ExpandableArrayBuffer();
             final int length =
-                    new ClusterIdentity(random.nextLong() | 1, 5, LogFixture.IDENTITY.memberIds()).encode(cluster, 0);
+                    new ClusterIdentity(random.nextLong() | 1, 5, LogFixture.IDENTITY.membership()).encode(cluster, 0);
             log().appendEntry(RecordKind.CLUSTER, log().term(), 7, cluster, 0, length);
             written.add(List.of(log().lastIndex(), log().term()));
             isFounded = true;
@@ -257,7 +258,7 @@ final class RecoveryFromIndexesTest {
         assertEquals(expected.commitWatermark(), log.commitWatermark(), what);
         assertEquals(expected.clusterIdHigh(), log.clusterIdHigh(), what);
         assertEquals(expected.clusterIdLow(), log.clusterIdLow(), what);
-        assertArrayEquals(expected.clusterMembers(), log.clusterMembers(), what);
+        assertEquals(expected.clusterMembers(), log.clusterMembers(), what);
         for (long i = 1; i <= expected.lastIndex(); i++) {
             assertEquals(expected.termAt(i), log.termAt(i), what);
             assertEquals(expected.lastClientIndexAtMost(i), log.lastClientIndexAtMost(i), what);
@@ -415,7 +416,7 @@ final class RecoveryFromIndexesTest {
     void anotherNodesFilesAreRefused() {
         final LogFixture fixture = founded();
         appendUntilFile(fixture, 8);
-        final NodeIdentity other = new NodeIdentity(3, new int[] {1, 2, 3});
+        final NodeIdentity other = new NodeIdentity(3, Membership.of(1, 2, 3));
 
         final StorageException refusal = assertThrows(
                 StorageException.class, () -> Recovery.recover(fixture.stream.storedFiles(), other, FEWEST_READ));

@@ -12,6 +12,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream.CrashFate;
+import io.quorumlog.raft.Membership;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -175,7 +176,7 @@ final class RecoveryTest {
     @Test
     void fileOfAnotherClusterIsRefusedNamingBoth() {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, new int[] {1, 2, 3}).encode(buffer, 0)];
+        final byte[] payload = new byte[new ClusterIdentity(5, 6, Membership.of(1, 2, 3)).encode(buffer, 0)];
         buffer.getBytes(0, payload);
         fixture.append(RecordKind.CLUSTER, payload, 0);
         fixture.log.onCommit(1);
@@ -316,14 +317,14 @@ final class RecoveryTest {
     void dataOfAnotherNodeOrOtherMembersIsRefusedNamingBoth() {
         fixture.append("a");
 
-        assertRefused(new NodeIdentity(1, new int[] {1, 2, 3}), "data of node 2", "this is node 1");
-        assertRefused(new NodeIdentity(2, new int[] {1, 2, 4}), "[1, 2, 3]", "[1, 2, 4]");
+        assertRefused(new NodeIdentity(1, Membership.of(1, 2, 3)), "data of node 2", "this is node 1");
+        assertRefused(new NodeIdentity(2, Membership.of(1, 2, 4)), "[1, 2, 3]", "[1, 2, 4]");
     }
 
     @Test
     void clusterEntryOfOtherMembersIsRefused() {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, new int[] {2, 7}).encode(buffer, 0)];
+        final byte[] payload = new byte[new ClusterIdentity(5, 6, Membership.of(2, 7)).encode(buffer, 0)];
         buffer.getBytes(0, payload);
         fixture.append(RecordKind.CLUSTER, payload, 0);
 

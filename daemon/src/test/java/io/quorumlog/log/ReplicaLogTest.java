@@ -1,7 +1,6 @@
 package io.quorumlog.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -340,7 +340,7 @@ final class ReplicaLogTest {
         fixture.append(RecordKind.CLUSTER, clusterPayload(), 0);
         assertEquals(5, fixture.log.clusterIdHigh());
         assertEquals(6, fixture.log.clusterIdLow());
-        assertArrayEquals(new int[] {1, 2, 3}, fixture.log.clusterMembers());
+        assertEquals(Membership.of(1, 2, 3), fixture.log.clusterMembers());
 
         fixture.restart(MemoryRecordStream.CrashFate.ALL_SURVIVES);
         assertEquals(5, fixture.log.clusterIdHigh());
@@ -453,7 +453,7 @@ final class ReplicaLogTest {
 
     private static byte[] clusterPayload() {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final byte[] payload = new byte[new ClusterIdentity(5, 6, new int[] {1, 2, 3}).encode(buffer, 0)];
+        final byte[] payload = new byte[new ClusterIdentity(5, 6, Membership.of(1, 2, 3)).encode(buffer, 0)];
         buffer.getBytes(0, payload);
         return payload;
     }

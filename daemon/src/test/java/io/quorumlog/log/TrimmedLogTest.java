@@ -1,7 +1,6 @@
 package io.quorumlog.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +11,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.raft.Membership;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ final class TrimmedLogTest {
     /** Founds a cluster on the level at which logs may be trimmed. */
     private static void found(final LogFixture of) {
         of.log.persistHardState(1, 1, false);
-        appendIdentity(of, new ClusterIdentity(5, 6, MEMBERS, Level.RETENTION));
+        appendIdentity(of, new ClusterIdentity(5, 6, Membership.of(MEMBERS), Level.RETENTION));
         commitAll(of);
     }
 
@@ -129,7 +129,7 @@ final class TrimmedLogTest {
             assertEquals(last, log().lastClientIndexAtMost(last));
             assertEquals(payload, fixture.payloadAt(last));
             assertEquals(5, log().clusterIdHigh());
-            assertArrayEquals(MEMBERS, log().clusterMembers());
+            assertEquals(Membership.of(MEMBERS), log().clusterMembers());
             assertEquals(2, log().level());
             fixture.settle();
             fixture.start(start == 0 ? Integer.MAX_VALUE : 2);
@@ -182,7 +182,7 @@ final class TrimmedLogTest {
     @Test
     void logDoesNotBeginWithAFileThatSaysNothingOfTheLogBeforeIt() {
         log().persistHardState(1, 1, false);
-        appendIdentity(fixture, new ClusterIdentity(5, 6, MEMBERS));
+        appendIdentity(fixture, new ClusterIdentity(5, 6, Membership.of(MEMBERS)));
         commitAll(fixture);
         fillTo(fixture, 4);
         fixture.append(RecordKind.LEVEL, new byte[] {2, 0}, 0);
@@ -333,7 +333,7 @@ final class TrimmedLogTest {
         final LogFixture leader = trimmedLeader();
         final LogFixture member = new LogFixture(FILE_BYTES);
         member.log.persistHardState(1, 1, false);
-        appendIdentity(member, new ClusterIdentity(8, 9, MEMBERS, Level.RETENTION));
+        appendIdentity(member, new ClusterIdentity(8, 9, Membership.of(MEMBERS), Level.RETENTION));
 
         member.log.beginAt(begin(leader));
         assertEquals(5, member.log.clusterIdHigh());

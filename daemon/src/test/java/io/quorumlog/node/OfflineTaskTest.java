@@ -15,6 +15,7 @@ import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.LogDirectory;
 import io.quorumlog.store.OpenedLog;
 import io.quorumlog.store.TrimmedLog;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class OfflineTaskTest {
-    private static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2});
-    private static final NodeIdentity OF_THREE = new NodeIdentity(2, new int[] {1, 2, 3});
+    private static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2));
+    private static final NodeIdentity OF_THREE = new NodeIdentity(2, Membership.of(1, 2, 3));
     private static final int RECORD_BYTES = 1 << 20;
     private static final String NAME = "19700101-000001R.cq4";
 

@@ -133,7 +133,7 @@ final class CoreFixture {
         node.core = new Raft(
                 new RaftConfig(
                         id,
-                        memberIds,
+                        Membership.of(memberIds),
                         HEARTBEAT_MS * MILLISECOND_NS,
                         ELECTION_TIMEOUT_MS * MILLISECOND_NS,
                         2 * ELECTION_TIMEOUT_MS * MILLISECOND_NS,

@@ -103,6 +103,6 @@ class QuorumTest {
         quorum.vote(0, true);
         quorum.vote(2, true);
 
-        assertEquals("votes 4,9 of 3", quorum.votes(new Members(4, new int[] {4, 7, 9})));
+        assertEquals("votes 4,9 of 3", quorum.votes(Membership.of(4, 7, 9)));
     }
 }

@@ -133,7 +133,7 @@ class RaftAllocationTest {
         Member(final int id) {
             this.id = id;
             core = new Raft(
-                    new RaftConfig(id, new int[] {1, 2}, 50, 300, 600, new UnsafeBuffer(new byte[16])),
+                    new RaftConfig(id, Membership.of(1, 2), 50, 300, 600, new UnsafeBuffer(new byte[16])),
                     log,
                     this,
                     boundNs -> 0,

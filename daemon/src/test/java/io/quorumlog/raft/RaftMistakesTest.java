@@ -750,7 +750,8 @@ class RaftMistakesTest {
 
             final long next = fixture.log(1).lastIndex() + 1;
             assertEquals(
-                    next, fixture.core(1).proposeControl(RecordKind.TRIM, new UnsafeBuffer(new byte[8]), 0, Long.BYTES));
+                    next,
+                    fixture.core(1).proposeControl(RecordKind.TRIM, new UnsafeBuffer(new byte[8]), 0, Long.BYTES));
         }
 
         /** The mistake: once the bound was reached, an answer that commits everything at a stroke does not lift it. */

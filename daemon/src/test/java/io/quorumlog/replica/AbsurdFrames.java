@@ -13,6 +13,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -143,6 +144,6 @@ final class AbsurdFrames {
 
     private int identity(final SplittableRandom random) {
         final int[] members = random.nextInt(4) == 0 ? new int[] {1, 2, 4} : new int[] {1, 2, 3};
-        return new ClusterIdentity(1 + random.nextInt(2), FIELD, members).encode(payload, 0);
+        return new ClusterIdentity(1 + random.nextInt(2), FIELD, Membership.of(members)).encode(payload, 0);
     }
 }

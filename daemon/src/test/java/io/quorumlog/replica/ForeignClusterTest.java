@@ -16,6 +16,7 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -94,7 +95,7 @@ class ForeignClusterTest {
     private static AppendEntries founding(
             final int leader, final long term, final long leaderCommit, final long clusterId, final int[] memberIds) {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-        final int length = new ClusterIdentity(clusterId, clusterId, memberIds).encode(payload, 0);
+        final int length = new ClusterIdentity(clusterId, clusterId, Membership.of(memberIds)).encode(payload, 0);
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1024]);
         final int record = AppendEntries.LENGTH;
         LogRecord.encodeHeader(buffer, record, RecordKind.CLUSTER, 1, term, 1, payload, 0, length, new Crc32c());
@@ -106,7 +107,7 @@ class ForeignClusterTest {
     }
 
     private static Replica newReplica() {
-        final NodeIdentity identity = new NodeIdentity(1, IDS);
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(IDS));
         final MemoryRecordStream stream = new MemoryRecordStream(1 << 16);
         final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
         stream.reopen(recovered);

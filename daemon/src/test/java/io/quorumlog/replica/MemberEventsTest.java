@@ -10,6 +10,7 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.RecentTexts;
 import java.util.List;
@@ -22,7 +23,7 @@ class MemberEventsTest {
     private final MemberEvents events = new MemberEvents(1, log, new NoSurroundings(true));
 
     private static ReplicaLog newLog() {
-        final NodeIdentity identity = new NodeIdentity(1, new int[] {1, 2, 3});
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1, 2, 3));
         final MemoryRecordStream stream = new MemoryRecordStream(1 << 16);
         final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
         stream.reopen(recovered);

@@ -17,6 +17,7 @@ import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -45,7 +46,7 @@ final class ReplicaFuzzTest {
             "a leader contradicts what is committed",
             "a committed entry would be superseded");
 
-    private final NodeIdentity identity = new NodeIdentity(1, IDS);
+    private final NodeIdentity identity = new NodeIdentity(1, Membership.of(IDS));
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));
     private final AbsurdFrames frames = new AbsurdFrames();
 

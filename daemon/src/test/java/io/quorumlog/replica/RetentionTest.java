@@ -14,6 +14,7 @@ import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
@@ -45,7 +46,7 @@ class RetentionTest {
     private Retention retention;
 
     private static ReplicaLog newLog(final MemoryRecordStream stream) {
-        final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
         final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
         stream.reopen(recovered);
         return new ReplicaLog(stream, recovered, identity);
@@ -93,7 +94,7 @@ class RetentionTest {
         retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
         final Levels levels = new Levels(config(0, 0, 1), log, peers, identity, nowNs);
         raft = new Raft(
-                new RaftConfig(1, new int[] {1}, HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
+                new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
                 new ReplicaEffects(
                         log,

@@ -13,6 +13,7 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.session.ClientSession;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class TrimmedReplicaTest {
     private Retained retained = new Retained(0, 3_600_000, FakeDisk.WANTED_FREE_BYTES);
 
     private void start(final int maxLevel) {
-        final NodeIdentity identity = new NodeIdentity(1, new int[] {1});
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
         final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
         stream.reopen(recovered);
         log = new ReplicaLog(stream, recovered, identity);

@@ -12,6 +12,7 @@ import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -125,7 +126,7 @@ class CopiedDirectoryTest {
     @Test
     void gapInTheCopyOfOneOfTwoIsCutOffToo(@TempDir final Path original, @TempDir final Path restored)
             throws IOException {
-        final NodeIdentity ofTwo = new NodeIdentity(1, new int[] {1, 2});
+        final NodeIdentity ofTwo = new NodeIdentity(1, Membership.of(1, 2));
         final long gap;
         try (OpenedLog opened = LogDirectory.open(original, ofTwo, StoreLayout.MIB)) {
             final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), ofTwo);
@@ -156,7 +157,7 @@ class CopiedDirectoryTest {
 
     @Test
     void clusterOfOneBelievesItsCopy(@TempDir final Path original, @TempDir final Path restored) throws IOException {
-        final NodeIdentity alone = new NodeIdentity(1, new int[] {1});
+        final NodeIdentity alone = new NodeIdentity(1, Membership.of(1));
         try (OpenedLog opened = LogDirectory.open(original, alone, StoreLayout.MIB)) {
             new ReplicaLog(opened.stream(), opened.recovered(), alone).persistHardState(3, 1, false);
             opened.finishStart();

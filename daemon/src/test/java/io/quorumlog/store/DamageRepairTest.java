@@ -14,6 +14,7 @@ import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member of three comes up on damaged files: it keeps what is sound, loses no byte, and remembers that it lost entries. */
 @Tag("slow")
 class DamageRepairTest {
-    private static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2, 3});
+    private static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
     /** Three files of 64 MiB. */
     private static final int ENTRIES = 140;
 

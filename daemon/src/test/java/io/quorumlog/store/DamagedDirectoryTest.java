@@ -12,6 +12,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DamagedDirectoryTest {
     /** Of two members none can make good what the other one loses: what is damaged is refused ({@link DamageRepairTest}). */
-    private static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2});
+    private static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2));
 
     private static final int MAX_RECORD_BYTES = StoreLayout.MIB;
     private static final int ENTRIES = 900;

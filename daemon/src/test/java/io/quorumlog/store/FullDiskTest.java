@@ -14,6 +14,7 @@ import io.quorumlog.log.LogSurvey;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.StorageException;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FullDiskTest {
     private static final int DISK_MIB = 64;
     private static final int PAYLOAD_BYTES = 10_000;
-    private static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2, 3});
+    private static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
     private static final long STOP_NS = TimeUnit.SECONDS.toNanos(20);
 
     @TempDir

@@ -12,6 +12,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ForeignLogException;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Store, recovery and log together, on real files. */
 class OpenedLogTest {
-    private static final NodeIdentity NODE = new NodeIdentity(1, new int[] {1, 2});
+    private static final NodeIdentity NODE = new NodeIdentity(1, Membership.of(1, 2));
     private static final int PAYLOAD_BYTES = 3000;
 
     @TempDir
@@ -166,7 +167,7 @@ class OpenedLogTest {
     @Test
     void logOfAnotherNodeOrClusterIsRefusedUnlessItHoldsNoPromise() {
         final List<NodeIdentity> others =
-                List.of(new NodeIdentity(2, new int[] {1, 2}), new NodeIdentity(1, new int[] {1, 2, 3}), NODE);
+                List.of(new NodeIdentity(2, Membership.of(1, 2)), new NodeIdentity(1, Membership.of(1, 2, 3)), NODE);
         try (OpenedLog opened = open()) {
             log(opened).lastMark();
         }

@@ -11,6 +11,7 @@ import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.processes.FileTree;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores that skip some files are detected. Crashes and older releases are not mistaken for restores. */
 class PartialRestoreTest {
-    private static final NodeIdentity IDENTITY = new NodeIdentity(1, new int[] {1, 2, 3});
+    private static final NodeIdentity IDENTITY = new NodeIdentity(1, Membership.of(1, 2, 3));
     private static final int SMALL_FILE_BYTES = 2_000;
 
     @TempDir
@@ -43,7 +44,7 @@ class PartialRestoreTest {
             final UnsafeBuffer payload = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
             if (log.lastIndex() == 0) {
                 log.persistHardState(1, 1, false);
-                final int length = new ClusterIdentity(1, 1, IDENTITY.memberIds(), Level.NEWEST).encode(payload, 0);
+                final int length = new ClusterIdentity(1, 1, IDENTITY.membership(), Level.NEWEST).encode(payload, 0);
                 log.appendEntry(RecordKind.CLUSTER, 1, 0, payload, 0, length);
             }
             for (int i = 0; i < entries; i++) {

@@ -10,6 +10,7 @@ import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class TrimmedLog implements AutoCloseable {
         log = new ReplicaLog(new SmallFiles(opened.stream(), RECORD_BYTES_A_FILE), opened.recovered(), IDENTITY);
         if (log.lastIndex() == 0) {
             log.persistHardState(1, 2, false);
-            final int length = new ClusterIdentity(1, 2, new int[] {1, 2, 3}, Level.RETENTION).encode(PAYLOAD, 0);
+            final int length = new ClusterIdentity(1, 2, Membership.of(1, 2, 3), Level.RETENTION).encode(PAYLOAD, 0);
             log.appendEntry(RecordKind.CLUSTER, 1, 0, PAYLOAD, 0, length);
             commitAll();
         }

@@ -9,6 +9,7 @@ import io.quorumlog.log.ClusterIdentity;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * were not flushed.
  */
 final class WrittenLog {
-    static final NodeIdentity IDENTITY = new NodeIdentity(2, new int[] {1, 2, 3});
+    static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
 
     /** So that a few dozen records fill several files. */
     private static final int RECORD_BYTES_A_FILE = 1_800;
@@ -110,7 +111,7 @@ final class WrittenLog {
         hardState(1, 0, true);
         hardState(1, 2, true);
         final ExpandableArrayBuffer cluster = new ExpandableArrayBuffer();
-        final int length = new ClusterIdentity(1, 2, new int[] {1, 2, 3}).encode(cluster, 0);
+        final int length = new ClusterIdentity(1, 2, Membership.of(1, 2, 3)).encode(cluster, 0);
         append(RecordKind.CLUSTER, cluster, length);
         hardState(1, 2, false);
         flush();

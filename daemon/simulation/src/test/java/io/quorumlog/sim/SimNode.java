@@ -122,7 +122,7 @@ final class SimNode implements Surroundings {
         retained = new Retained(plan.retainBytes, plan.retainMs, plan.retainFreeBytes);
         consent = new RetentionNeedsConsent(id, plan.members);
         config = config(1);
-        identity = new NodeIdentity(id, config.memberIds());
+        identity = new NodeIdentity(id, config.membership());
         final PeerLimits limits = new PeerLimits(plan.maxEntryBytes);
         reader = new FrameReader(limits);
         received = new UnsafeBuffer(new byte[limits.maxFrameBytes()]);
@@ -292,7 +292,10 @@ final class SimNode implements Surroundings {
     private boolean isOldProgramRefused() {
         final String refusal = FirstRelease.instance()
                 .refusal(
-                        disk.storedFiles(), id, config.memberIds(), isLogToBeVerified ? Integer.MAX_VALUE : FILES_READ);
+                        disk.storedFiles(),
+                        id,
+                        config.membership().ids().toArray(),
+                        isLogToBeVerified ? Integer.MAX_VALUE : FILES_READ);
         if (refusal == null) {
             return false;
         }

@@ -7,6 +7,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
+import io.quorumlog.raft.Quorum;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
@@ -143,7 +144,7 @@ public final class SentinelCommands {
         fields.put("config-epoch", Long.toString(status.term()));
         fields.put("num-slaves", Integer.toString(others));
         fields.put("num-other-sentinels", Integer.toString(others));
-        fields.put("quorum", Integer.toString(status.members().size() / 2 + 1));
+        fields.put("quorum", Integer.toString(Quorum.majority(status.members().size())));
         return fields;
     }
 

@@ -9,6 +9,7 @@ import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.Recovery;
 import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.OfflineDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ final class StopIT {
 
         try (OfflineDirectory directory = OfflineDirectory.open(cluster.dataDir(follower))) {
             final RecoveredLog log =
-                    Recovery.recover(directory.files(), new NodeIdentity(follower, new int[] {1, 2, 3}));
+                    Recovery.recover(directory.files(), new NodeIdentity(follower, Membership.of(1, 2, 3)));
             final long unknown = log.end() - log.flushedBefore();
             assertTrue(unknown <= MARK_BYTES, unknown + " bytes may not have been flushed");
         }

@@ -1,0 +1,134 @@
+package io.quorumlog.raft;
+
+import io.quorumlog.codec.peer.AppendEntries;
+import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.peer.StartLog;
+import io.quorumlog.codec.peer.VoteRequest;
+
+/**
+ * Tracks which members are blank, and holds the rules for bootstrapping a cluster.
+ *
+ * <p>A blank member has no trustworthy state (crash amnesia): its disk was empty at startup, so it is either new or has
+ * lost its promises, or its log was damaged. Until a leader has brought it up to date ({@link BlankFollowers}), it
+ * marks every message as blank, and those messages do not count for commits, reads or check-quorum.
+ *
+ * <p>Members that are all empty bootstrap a cluster together. Once a log exists, no election relies on a blank member's
+ * memory: it votes only after every other member has agreed ({@link VoteInquiries}), and it needs all votes to become
+ * leader. A member that knows it has lost entries does not vote at all.
+ */
+final class BlankState {
+    private final RaftConfig config;
+    private final RaftLog log;
+    private final Connections connections;
+    private final long startedNs;
+    /** By slot, what the other members report. The handshake sets a flag; replies can only clear it. */
+    private final boolean[] others;
+
+    /** Never changes back to true. */
+    private boolean blank;
+    /** True if any member is known to have a log, which forbids bootstrapping. Matters only while blank. */
+    private boolean logExists;
+    /** Sequence number of the record that ended the blank state; 0 if this process has not written one. */
+    private long endSeq;
+
+    BlankState(
+            final RaftConfig config,
+            final RaftLog log,
+            final Connections connections,
+            final boolean blank,
+            final long nowNs) {
+        this.config = config;
+        this.log = log;
+        this.connections = connections;
+        this.blank = blank;
+        startedNs = nowNs;
+        others = new boolean[config.membership().size()];
+        logExists = log.lastIndex() > 0;
+    }
+
+    boolean isBlank() {
+        return blank;
+    }
+
+    /** A member reports itself as blank until the end of its blank state is durable. */
+    boolean isReportedBlank(final long durableSeq) {
+        return blank || durableSeq < endSeq;
+    }
+
+    void end() {
+        blank = false;
+    }
+
+    void onEndPersisted(final long recordSeq) {
+        endSeq = recordSeq;
+    }
+
+    boolean isOtherBlank(final int slot) {
+        return others[slot];
+    }
+
+    void onHandshake(final int slot, final boolean isBlank) {
+        others[slot] = isBlank;
+    }
+
+    /** Within one connection, a member can leave the blank state but cannot enter it. */
+    void onReply(final int slot, final boolean isBlank) {
+        others[slot] &= isBlank;
+    }
+
+    static boolean provesThatLogExists(final PeerMessage message) {
+        return message instanceof AppendEntries
+                || message instanceof StartLog
+                || (message instanceof VoteRequest request && !isBootstrap(request));
+    }
+
+    /** Records that some member has a log. Returns true the first time. */
+    boolean onLogExists() {
+        final boolean isNew = !logExists;
+        logExists = true;
+        return isNew;
+    }
+
+    /** Only a blank member that knows of no log may vote for a candidate that wants to bootstrap a cluster. */
+    boolean allowsVoteFor(final VoteRequest request) {
+        return !isBootstrap(request) || (blank && !logExists);
+    }
+
+    /** A blank candidate that has a log is not bootstrapping. It needs all votes, so any member may vote for it. */
+    private static boolean isBootstrap(final VoteRequest request) {
+        return request.isBlank() && request.lastIndex() <= 0;
+    }
+
+    /** Returns true if this member must ask all others before it votes for the candidate. */
+    boolean needsInquiry(final VoteRequest request) {
+        return blank && !request.isBlank();
+    }
+
+    /**
+     * Returns the vote tally for a new election. A majority normally suffices, because it intersects every majority
+     * that has promised anything. A blank member has forgotten its own promises, so it needs all votes. Its pre-vote
+     * then proves that no member has entered the new term; in an earlier term it may already have led or campaigned.
+     */
+    Quorum newVotes() {
+        final int size = config.membership().size();
+        return needsAllVotes() ? new Quorum(size, size) : new Quorum(size);
+    }
+
+    private boolean needsAllVotes() {
+        return blank && log.lastIndex() > 0;
+    }
+
+    boolean allowsCampaign(final long nowNs) {
+        if (!blank) {
+            return true;
+        }
+        return needsAllVotes() ? connections.areAllUp() && !log.hasLostEntries() : mayBootstrap(nowNs);
+    }
+
+    /** Bootstrapping requires that no log is known, and that all members are connected or the wait has expired. */
+    private boolean mayBootstrap(final long nowNs) {
+        return !logExists
+                && (connections.areAllUp()
+                        || nowNs - startedNs >= RaftLimits.FOUNDING_TIMEOUTS * config.electionTimeoutNs());
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorumlog.raft;
+
+/** Tracks which other members are connected. This is a hint for liveness; safety never depends on it. */
+final class Connections {
+    private final Membership members;
+    private final int self;
+    private final boolean[] connected;
+
+    Connections(final RaftConfig config) {
+        members = config.membership();
+        self = config.selfSlot();
+        connected = new boolean[members.size()];
+    }
+
+    void set(final int slot, final boolean up) {
+        connected[slot] = up;
+    }
+
+    boolean isUp(final int slot) {
+        return connected[slot];
+    }
+
+    boolean areAllUp() {
+        return firstMissingExcept(Raft.NONE) == Raft.NONE;
+    }
+
+    /** Returns the ID of a disconnected member other than {@code exceptId}, or {@link Raft#NONE}. */
+    int firstMissingExcept(final int exceptId) {
+        for (int slot = 0; slot < connected.length; slot++) {
+            if (slot != self && members.id(slot) != exceptId && !connected[slot]) {
+                return members.id(slot);
+            }
+        }
+        return Raft.NONE;
+    }
+}
