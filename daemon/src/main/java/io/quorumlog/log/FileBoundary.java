@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.codec.record.Level;
 
 /**

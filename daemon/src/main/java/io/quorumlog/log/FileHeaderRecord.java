@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.ClusterIdentity;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.agrona.BitUtil.SIZE_OF_INT;
 import static org.agrona.BitUtil.SIZE_OF_LONG;

@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.ClusterIdentity;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;

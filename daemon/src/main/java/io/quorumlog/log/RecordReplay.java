@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;

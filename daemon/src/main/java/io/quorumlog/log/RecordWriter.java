@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;

@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;

@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.FileStateRecord;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Crc32c;

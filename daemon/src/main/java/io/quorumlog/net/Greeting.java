@@ -2,7 +2,7 @@ package io.quorumlog.net;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaConfig.Retained;

@@ -4,7 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;

@@ -3,7 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;

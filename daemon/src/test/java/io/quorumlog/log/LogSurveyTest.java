@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.ClusterIdentity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;

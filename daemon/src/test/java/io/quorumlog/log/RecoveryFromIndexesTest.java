@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.state.ClusterIdentity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;

@@ -10,7 +10,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.processes.FileTree;

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.ClusterIdentity;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;

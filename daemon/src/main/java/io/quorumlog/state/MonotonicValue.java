@@ -1,4 +1,4 @@
-package io.quorumlog.log;
+package io.quorumlog.state;
 
 import java.util.Arrays;
 

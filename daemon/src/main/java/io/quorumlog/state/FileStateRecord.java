@@ -1,4 +1,4 @@
-package io.quorumlog.log;
+package io.quorumlog.state;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.agrona.BitUtil.SIZE_OF_INT;
