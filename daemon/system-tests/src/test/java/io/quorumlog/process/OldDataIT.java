@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,9 @@ final class OldDataIT {
             Version.unpack(archive, cluster.directory());
             for (final Answer answer : answers) {
                 assertIterableEquals(
-                        answer.lines, ask(cluster, answer.question), () -> String.join(" ", answer.question));
+                        errorsLast(answer.lines),
+                        errorsLast(ask(cluster, answer.question)),
+                        () -> String.join(" ", answer.question));
             }
 
             cluster.startAll();
@@ -67,6 +70,13 @@ final class OldDataIT {
         } finally {
             cluster.close();
         }
+    }
+
+    /** Another thread writes standard error, so the position of its lines among the others varies. */
+    private static List<String> errorsLast(final List<String> lines) {
+        return lines.stream()
+                .sorted(Comparator.comparing(line -> line.startsWith("quorumlog: ")))
+                .toList();
     }
 
     private static List<Answer> answers(final Path archive) throws IOException {
