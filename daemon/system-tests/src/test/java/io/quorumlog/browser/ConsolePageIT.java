@@ -98,6 +98,7 @@ final class ConsolePageIT {
 
     @AfterEach
     void nothingWasWrong() throws IOException {
+        page.unrouteAll(); // A route that is being fulfilled would fail while the page closes.
         page.context().close();
         if (stopped != 0) {
             clone.cluster("restart", Integer.toString(stopped)); // the test has failed, and the next shall not
