@@ -1,0 +1,70 @@
+package io.quorumlog.node;
+
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.net.EventLoop;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.Replica;
+import io.quorumlog.store.FlushThread;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops a running node on its event loop thread: transfers leadership, closes the ports and flushes the log. */
+final class GracefulShutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+
+    /** Independent of the settings, because the whole shutdown must fit in 5 s. */
+    private static final long TRANSFER_LIMIT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Time after the transfer in which clients can still learn the outcome of their in-flight appends. */
+    private static final long DRAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long LAST_FLUSH_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final int nodeId;
+    private final Replica replica;
+    private final EventLoop events;
+
+    GracefulShutdown(final int nodeId, final Replica replica, final EventLoop events) {
+        this.nodeId = nodeId;
+        this.replica = replica;
+        this.events = events;
+    }
+
+    void run(final FlushThread flushThread, final ReplicaLog log) throws IOException {
+        transferLeadership();
+        events.stopAccepting();
+        replica.flushTrace();
+        flush(flushThread, log);
+    }
+
+    private void transferLeadership() throws IOException {
+        LOG.info("stop node={} role={}", nodeId, replica.role());
+        final boolean isLeader = replica.role() == RoleKind.LEADER;
+        final long startedNs = System.nanoTime();
+        replica.beginShutdown();
+        events.wakeAt(startedNs + TRANSFER_LIMIT_NS);
+        events.wakeUp(); // Messages that are due now must not wait for the next heartbeat.
+        while (!replica.isShutdownReady() && System.nanoTime() - startedNs < TRANSFER_LIMIT_NS) {
+            events.doCycle();
+        }
+        if (isLeader) {
+            final long drainStartNs = System.nanoTime();
+            events.wakeAt(drainStartNs + DRAIN_NS);
+            while (System.nanoTime() - drainStartNs < DRAIN_NS) {
+                events.doCycle();
+            }
+        }
+    }
+
+    private void flush(final FlushThread flushThread, final ReplicaLog log) {
+        log.markIfRoom(); // BIRTH will refer to it.
+        if (!flushThread.stop(replica.lastRecordSeq(), LAST_FLUSH_NS)) {
+            LOG.warn("stop node={}: the last flush did not end in time", nodeId);
+        } else {
+            log.onFlushed(flushThread.flushedSeq());
+            log.lastMark();
+        }
+        LOG.info("stopped node={} term={} commit={}", nodeId, replica.term(), replica.commitIndex());
+    }
+}

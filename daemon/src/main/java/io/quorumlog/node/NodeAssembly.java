@@ -1,0 +1,176 @@
+package io.quorumlog.node;
+
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.net.EventLoop;
+import io.quorumlog.net.Flusher;
+import io.quorumlog.net.ListeningPorts;
+import io.quorumlog.net.NetSettings;
+import io.quorumlog.net.TlsSettings;
+import io.quorumlog.replica.Replica;
+import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.store.FlushThread;
+import io.quorumlog.store.OpenedLog;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Creates a node's components from its configuration, and wires them together. */
+final class NodeAssembly {
+    private final NodeConfig config;
+    private final UsersWatch users;
+    private final TlsSettings tls;
+    private final String version;
+    private final NodeMetrics metrics;
+
+    NodeAssembly(
+            final NodeConfig config,
+            final UsersWatch users,
+            final TlsSettings tls,
+            final String version,
+            final NodeMetrics metrics) {
+        this.config = config;
+        this.users = users;
+        this.tls = tls;
+        this.version = version;
+        this.metrics = metrics;
+    }
+
+    /** Creates the replica, and attaches it and the flush thread to the event loop. */
+    Replica startReplica(
+            final OpenedLog opened,
+            final ReplicaLog log,
+            final EventLoop events,
+            final FlushThread flushThread,
+            final TraceFile trace,
+            final Runnable onDiskFull)
+            throws IOException {
+        final SecureRandom random = new SecureRandom();
+        final SplittableRandom timeouts = new SplittableRandom(random.nextLong());
+        final Replica replica = new Replica(
+                replicaConfig(random),
+                log,
+                events.peerTransport(),
+                timeouts::nextLong,
+                new NodeEnvironment(
+                        events,
+                        flushThread,
+                        opened.disk(),
+                        onDiskFull,
+                        new PeersFile(config.dataDir()),
+                        users,
+                        new MetricsWriter(metrics::text, events::wakeUp),
+                        new RoleLog(),
+                        new BlanknessLog(log),
+                        new SizeLog(config.maxEntryBytes()),
+                        new DistanceLog(config.electionTimeoutMs()),
+                        new AuditLogger()),
+                trace,
+                SystemNanoClock.INSTANCE.nanoTime());
+        events.start(replica, new LoopFlusher(flushThread));
+        return replica;
+    }
+
+    void tryTrace() throws CannotStartException {
+        if (config.trace() != null) {
+            try {
+                TraceFile.tryOut(config.trace(), config.dataDir());
+            } catch (final IOException e) {
+                throw noTrace(e);
+            }
+        }
+    }
+
+    /** Opens the trace file, or returns null if tracing is off. */
+    TraceFile openTrace() throws CannotStartException {
+        if (config.trace() == null) {
+            return null;
+        }
+        try {
+            return TraceFile.open(config.trace());
+        } catch (final IOException e) {
+            throw noTrace(e);
+        }
+    }
+
+    private CannotStartException noTrace(final IOException e) {
+        return new CannotStartException("can't write the trace to " + config.trace() + ": " + e.getMessage(), e);
+    }
+
+    EventLoop newLoop(final InetAddress bindAddress, final ListeningPorts ports) throws CannotStartException {
+        try {
+            return new EventLoop(netSettings(bindAddress), ports, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
+        } catch (final IOException e) {
+            throw new CannotStartException("can't start: " + e.getMessage(), e);
+        }
+    }
+
+    private NetSettings netSettings(final InetAddress bindAddress) {
+        final List<NetSettings.Peer> peers = new ArrayList<>();
+        for (final ClusterSpec.Member member : config.cluster().members()) {
+            if (member.id() != config.nodeId()) {
+                peers.add(new NetSettings.Peer(
+                        member.id(), member.peer().host(), member.peer().port()));
+            }
+        }
+        return new NetSettings(
+                config.nodeId(),
+                peers,
+                bindAddress,
+                config.isBindNamed() && !bindAddress.isAnyLocalAddress(),
+                TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
+                config.maxEntryBytes(),
+                config.isFsync(),
+                config.isSpinning(),
+                tls);
+    }
+
+    private ReplicaConfig replicaConfig(final SecureRandom random) {
+        final List<ReplicaConfig.Member> members = new ArrayList<>();
+        for (final ClusterSpec.Member member : config.cluster().members()) {
+            members.add(new ReplicaConfig.Member(
+                    member.id(), member.peer().toString(), member.client().toString()));
+        }
+        return new ReplicaConfig(
+                config.nodeId(),
+                members,
+                TimeUnit.MILLISECONDS.toNanos(config.heartbeatMs()),
+                TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
+                ReplicaConfig.LONGEST_CAMPAIGN_NS,
+                config.maxEntryBytes(),
+                config.maxLevel(),
+                ReplicaConfig.LEVEL_PROBATION_NS,
+                config.retained(),
+                random.nextLong(),
+                random.nextLong(),
+                version,
+                durability());
+    }
+
+    String durability() {
+        return config.isFsync() ? "fsync" : "page-cache";
+    }
+
+    /** Adapts the flush thread to the event loop's interface. */
+    private record LoopFlusher(FlushThread flushThread) implements Flusher {
+        @Override
+        public long durableSeq() {
+            return flushThread.durableSeq();
+        }
+
+        @Override
+        public long flushedSeq() {
+            return flushThread.flushedSeq();
+        }
+
+        @Override
+        public void request(final long recordSeq, final boolean hardState) {
+            flushThread.request(recordSeq, hardState);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorumlog.node;
+
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.net.EventLoop;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.KnownPeers;
+import io.quorumlog.replica.Surroundings;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.store.FlushThread;
+import org.agrona.concurrent.EpochMicroClock;
+import org.agrona.concurrent.SystemEpochMicroClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the replica's queries about the host, and passes its notifications to the loggers. */
+record NodeEnvironment(
+        EventLoop events,
+        FlushThread flushThread,
+        DiskSpace diskSpace,
+        Runnable stopForFullDisk,
+        PeersFile peers,
+        UsersWatch users,
+        MetricsWriter metricsWriter,
+        RoleLog roles,
+        BlanknessLog blankness,
+        SizeLog sizes,
+        DistanceLog distances,
+        AuditLogger audit)
+        implements Surroundings {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeEnvironment.class);
+    private static final EpochMicroClock MICROS = new SystemEpochMicroClock();
+
+    @Override
+    public boolean isConnected(final int member) {
+        return events.isConnected(member);
+    }
+
+    @Override
+    public boolean isEncrypted(final int member) {
+        return events.isEncrypted(member);
+    }
+
+    @Override
+    public long clientConnections() {
+        return events.clientConnections();
+    }
+
+    @Override
+    public long flushesTotal() {
+        return flushThread.flushes();
+    }
+
+    @Override
+    public void onDiskFull() {
+        stopForFullDisk.run();
+    }
+
+    @Override
+    public KnownPeers knownPeers() {
+        return peers.read();
+    }
+
+    @Override
+    public void save(final KnownPeers known) {
+        peers.save(known);
+    }
+
+    @Override
+    public void onTrim(final String report) {
+        LOG.info(report);
+    }
+
+    @Override
+    public void onRetentionWarning(final String text) {
+        LOG.warn(text);
+    }
+
+    @Override
+    public void onRetentionError(final String text) {
+        LOG.error(text);
+    }
+
+    @Override
+    public long epochMicros() {
+        return MICROS.microTime();
+    }
+
+    @Override
+    public PendingText metrics() {
+        return metricsWriter.write();
+    }
+
+    @Override
+    public AccessPolicy guard() {
+        return users.guard();
+    }
+
+    @Override
+    public void onAudit(final String command, final String user, final String address) {
+        audit.onAudit(SystemNanoClock.INSTANCE.nanoTime(), command, user, address);
+    }
+
+    @Override
+    public void onVoteWithheld(final int candidate, final long term, final String reason) {
+        blankness.onVoteWithheld(SystemNanoClock.INSTANCE.nanoTime(), candidate, term, reason);
+    }
+
+    @Override
+    public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
+        distances.onFarMember(member, roundTripNs, fittingTimeoutNs);
+    }
+
+    @Override
+    public void onBlanknessEnded(final long term, final int leaderId) {
+        blankness.onEnded(term, leaderId);
+    }
+
+    @Override
+    public void onEntryTooLarge(final int member, final long index, final int payloadBytes) {
+        sizes.onEntryTooLarge(SystemNanoClock.INSTANCE.nanoTime(), member, index, payloadBytes);
+    }
+
+    @Override
+    public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
+        roles.onRole(SystemNanoClock.INSTANCE.nanoTime(), role, term, leaderId, reason);
+    }
+}
