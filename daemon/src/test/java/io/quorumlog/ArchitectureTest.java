@@ -22,6 +22,7 @@ final class ArchitectureTest {
         "io.quorumlog.codec..",
         "io.quorumlog.raft..",
         "io.quorumlog.log..",
+        "io.quorumlog.state..",
         "io.quorumlog.session..",
         "io.quorumlog.command..",
         "io.quorumlog.auth..",

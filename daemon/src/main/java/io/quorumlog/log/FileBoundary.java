@@ -1,7 +1,9 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.SnapshotWriter;
+import io.quorumlog.state.StateMachine;
 
 /**
  * The place at which the newest file begins, and what the log before it adds up to once all of that is committed: the
@@ -21,13 +23,12 @@ final class FileBoundary {
         NEVER
     }
 
+    private final SnapshotWriter snapshot = new SnapshotWriter();
+
     private Stage stage = Stage.NEVER;
     private long index;
     private long term;
     private long timestampMs;
-    private long lastClientIndex;
-    private long trimmedBefore;
-    private int level;
 
     /**
      * A file begins behind this entry.
@@ -53,12 +54,11 @@ final class FileBoundary {
         return stage == Stage.OPEN && commitIndex >= index;
     }
 
-    /** Takes what the log up to the boundary adds up to. */
-    void reached(final long clientIndex, final long trimmed, final int agreedLevel) {
+    /** Takes the snapshot. The state machine has committed exactly the entries up to the boundary. */
+    void reached(final long lastClientIndex, final StateMachine machine) {
         stage = Stage.DUE;
-        lastClientIndex = clientIndex;
-        trimmedBefore = trimmed;
-        level = agreedLevel;
+        snapshot.begin(lastClientIndex);
+        machine.writeSnapshot(snapshot);
     }
 
     boolean isDue() {
@@ -73,13 +73,6 @@ final class FileBoundary {
     /** The record is written, or can't be any more. */
     void written() {
         stage = Stage.WRITTEN;
-    }
-
-    /** Whether a record says the same as this, which is {@linkplain #isDue() known}. */
-    boolean isSaidBy(final FileStateRecord record) {
-        return record.lastClientIndex() == lastClientIndex
-                && record.trimmedBefore() == trimmedBefore
-                && record.level() == level;
     }
 
     /** Whether a record is of this boundary. */
@@ -102,15 +95,8 @@ final class FileBoundary {
         return timestampMs;
     }
 
-    long lastClientIndex() {
-        return lastClientIndex;
-    }
-
-    long trimmedBefore() {
-        return trimmedBefore;
-    }
-
-    int level() {
-        return level;
+    /** Valid once the boundary has been reached. */
+    SnapshotWriter snapshot() {
+        return snapshot;
     }
 }

@@ -1,9 +1,10 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -90,7 +91,7 @@ final class IndexedStart {
                     return false;
                 }
                 for (int i = fileIndex.nonClientCount() - 1; i >= 0 && fileIndex.nonClientIndex(i) > commitIndex; i--) {
-                    if (isAgreement(numbers[before], fileIndex.nonClientIndex(i))) {
+                    if (needsReplay(numbers[before], fileIndex.nonClientIndex(i))) {
                         return false;
                     }
                 }
@@ -103,8 +104,8 @@ final class IndexedStart {
         return true;
     }
 
-    /** Whether an entry raises the level or trims the log, or can't be found. */
-    private boolean isAgreement(final int number, final long index) {
+    /** Returns true if an entry changes the state machine, or cannot be found. */
+    private boolean needsReplay(final int number, final long index) {
         final int slot = fileIndex.floorSlot(index);
         if (slot < 0) {
             return true;
@@ -112,7 +113,7 @@ final class IndexedStart {
         try (StoredFiles.Scan scan = files.scan(number, fileIndex.slotOffset(slot))) {
             while (stored.isNextIntact(scan)) {
                 if (RecordKind.isEntry(record.kind()) && record.index() == index) {
-                    return record.kind() == RecordKind.LEVEL || record.kind() == RecordKind.TRIM;
+                    return StateMachine.needsReplay(record.kind());
                 }
             }
         }

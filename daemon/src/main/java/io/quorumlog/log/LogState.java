@@ -1,18 +1,18 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
-import io.quorumlog.state.ClusterIdentity;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.TermIndex;
+import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.FeatureLevel;
+import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.StateMachine;
+import io.quorumlog.state.TrimPoint;
 import org.agrona.DirectBuffer;
 
 /**
- * The state that the records add up to: the hard state, the entries' positions and terms, which entries are no
- * client's, and the cluster's identity. The log applies each record that it writes, and recovery each one that it
- * reads, so the rule of superseding has this one place. Callers check a record before they apply it. One thread.
+ * The state that results from the log's records: Raft's hard state, the positions and terms of entries, the indexes of
+ * control entries, and the {@link StateMachine}. The log applies each record that it writes, and recovery each record
+ * that it reads, so truncation is implemented only here. Callers validate a record first. Single-threaded.
  */
 final class LogState {
     private final TermIndex terms = new TermIndex();
@@ -20,8 +20,7 @@ final class LogState {
     private final IndexList nonClients = new IndexList();
     private final LogFiles files = new LogFiles();
     private final FileBoundary boundary = new FileBoundary();
-    private final AgreedNumber level = new AgreedNumber(Level.FIRST);
-    private final AgreedNumber trimmedBefore = new AgreedNumber(1);
+    private final StateMachine machine = new StateMachine();
     /** Index of the last client entry at or before the {@linkplain #baseIndex() base}; 0 if there is none. */
     private long clientBeforeBase;
 
@@ -41,13 +40,6 @@ final class LogState {
     /** Timestamp of the first client entry in the newest file; {@link Long#MAX_VALUE} if it has none. */
     private long firstClientTimestampInFile = Long.MAX_VALUE;
 
-    private ClusterIdentity cluster;
-    /**
-     * Index of the entry that {@link #cluster} was read from; 0 if there is none, or if that entry was
-     * {@linkplain #founded not read}.
-     */
-    private long clusterIndex;
-
     /** Applies an entry. One at or below the last index supersedes all entries from that index on. */
     void entry(
             final byte kind,
@@ -64,33 +56,9 @@ final class LogState {
         lastTimestampMs = timestampMs;
         if (kind != RecordKind.CLIENT) {
             nonClients.add(index);
-            own(kind, index, payload, payloadOffset, payloadLength);
+            machine.append(kind, index, payload, payloadOffset, payloadLength);
         } else if (timestampMs < firstClientTimestampInFile) {
             firstClientTimestampInFile = timestampMs;
-        }
-    }
-
-    /** Applies what an entry of our own says. Its length has been checked. */
-    private void own(
-            final byte kind,
-            final long index,
-            final DirectBuffer payload,
-            final int payloadOffset,
-            final int payloadLength) {
-        switch (kind) {
-            case RecordKind.CLUSTER -> {
-                cluster = ClusterIdentity.decode(payload, payloadOffset, payloadLength);
-                clusterIndex = cluster == null ? 0 : index;
-                if (cluster != null && cluster.level() > Level.FIRST) {
-                    level.add(index, cluster.level());
-                }
-            }
-            case RecordKind.LEVEL ->
-                level.add(index, Short.toUnsignedInt(payload.getShort(payloadOffset, LITTLE_ENDIAN)));
-            case RecordKind.TRIM -> trimmedBefore.add(index, payload.getLong(payloadOffset, LITTLE_ENDIAN));
-            default -> {
-                // A leader's first entry says nothing.
-            }
         }
     }
 
@@ -98,13 +66,8 @@ final class LogState {
         if (index <= terms.lastIndex()) {
             terms.truncateAfter(index - 1);
             nonClients.removeFrom(index);
-            level.removeFrom(index);
-            trimmedBefore.removeFrom(index);
+            machine.truncateFrom(index);
             boundary.supersededFrom(index);
-            if (clusterIndex >= index) {
-                cluster = null;
-                clusterIndex = 0;
-            }
         }
     }
 
@@ -126,7 +89,7 @@ final class LogState {
 
     /** Sets the cluster's identity where the entry that founded it is committed, but was not read. */
     void founded(final ClusterIdentity identity) {
-        cluster = identity;
+        machine.cluster().restore(identity);
     }
 
     /** Applies what a file's header tells of the state before it. */
@@ -134,7 +97,7 @@ final class LogState {
         term = fileTerm;
         votedFor = fileVotedFor;
         lastTimestampMs = prevTimestampMs;
-        level.known(format);
+        level().raiseTo(format);
     }
 
     /**
@@ -156,13 +119,11 @@ final class LogState {
      * the cluster if its founding is committed.
      */
     void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
-        cluster = committedCluster();
-        clusterIndex = 0;
+        machine.truncateFrom(commitIndex + 1);
         entries.beginBehind(baseIndex);
         terms.beginBehind(baseIndex, baseTerm);
         nonClients.removeFrom(0);
-        level.removeFrom(0);
-        trimmedBefore.removeFrom(0);
+
         files.clear();
         lastTimestampMs = baseTimestampMs;
         clientBeforeBase = 0;
@@ -173,13 +134,9 @@ final class LogState {
         commit(record.index());
         boundary.written();
         files.state(files.newest(), offset);
-        level.known(record.level());
-        trimmedBefore.known(record.trimmedBefore());
+        machine.restore(record);
         if (record.index() == baseIndex()) {
             clientBeforeBase = record.lastClientIndex();
-        }
-        if (cluster == null) {
-            cluster = record.cluster();
         }
     }
 
@@ -204,7 +161,9 @@ final class LogState {
         }
         final int oldest = files.oldest();
         int kept = files.newest();
-        while (kept > oldest && (files.stateOffset(kept) == 0 || entries.firstIndex(kept) > trimmedBefore.value())) {
+        while (kept > oldest
+                && (files.stateOffset(kept) == 0
+                        || entries.firstIndex(kept) > trimmedBefore().value())) {
             kept--;
         }
         if (kept > oldest) {
@@ -242,17 +201,15 @@ final class LogState {
         if (index > commitIndex) {
             reachBoundary(index);
             commitIndex = index;
-            level.commit(index);
-            trimmedBefore.commit(index);
+            machine.commitUpTo(index);
         }
     }
 
-    /** Looks at what is agreed when exactly the entries before the newest file are committed. */
+    /** Takes the snapshot at the moment when exactly the entries before the newest file are committed. */
     private void reachBoundary(final long newCommitIndex) {
         if (boundary.isReachedBy(newCommitIndex)) {
-            level.commit(boundary.index());
-            trimmedBefore.commit(boundary.index());
-            boundary.reached(lastClientIndexAtMost(boundary.index()), trimmedBefore.value(), (int) level.value());
+            machine.commitUpTo(boundary.index());
+            boundary.reached(lastClientIndexAtMost(boundary.index()), machine);
         }
     }
 
@@ -278,14 +235,12 @@ final class LogState {
         return boundary;
     }
 
-    /** The cluster's {@link Level}. */
-    AgreedNumber level() {
-        return level;
+    FeatureLevel level() {
+        return machine.level();
     }
 
-    /** The index below which all entries are gone; 1 while none are. */
-    AgreedNumber trimmedBefore() {
-        return trimmedBefore;
+    TrimPoint trimmedBefore() {
+        return machine.trimPoint();
     }
 
     /** Index of the entry before the first one that is there; 0 if the log has all. */
@@ -355,11 +310,11 @@ final class LogState {
 
     /** The identity in the newest {@code CLUSTER} entry, committed or not; null if there is none. */
     ClusterIdentity cluster() {
-        return cluster;
+        return machine.cluster().latest();
     }
 
     /** Like {@link #cluster()}, but null until its entry is committed. */
     ClusterIdentity committedCluster() {
-        return clusterIndex <= commitIndex ? cluster : null;
+        return machine.cluster().committed();
     }
 }

@@ -1,9 +1,9 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.state.ClusterIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

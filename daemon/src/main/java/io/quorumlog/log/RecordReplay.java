@@ -1,10 +1,10 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -74,13 +74,16 @@ final class RecordReplay {
         final byte kind = record.kind();
         marked = false;
         switch (kind) {
-            case RecordKind.CLIENT, RecordKind.NO_OP, RecordKind.CLUSTER, RecordKind.LEVEL, RecordKind.TRIM ->
-                applyEntry(file, offset);
             case RecordKind.HARD_STATE -> applyHardState(file, offset, bytes);
             case RecordKind.FILE_HEADER -> applyFileHeader(file, offset, first);
             case RecordKind.FILE_INDEX -> applyFileIndex(file, offset, bytes);
             case RecordKind.FILE_STATE -> applyFileState(file, offset, bytes);
-            default -> throw stored.newer(file, offset, "a record of kind " + kind);
+            default -> {
+                if (!RecordKind.isEntry(kind)) {
+                    throw stored.newer(file, offset, "a record of kind " + kind);
+                }
+                applyEntry(file, offset);
+            }
         }
         lastPosition = RecordStream.position(file, offset);
         end = lastPosition + record.length();
@@ -212,7 +215,7 @@ final class RecordReplay {
         }
         final boolean isWhole = !isBegunLate && !hasTakenIndex;
         state.commit(fileState.index());
-        if (isWhole && !state.boundary().isSaidBy(fileState)) {
+        if (isWhole && !state.boundary().snapshot().agreesWith(fileState)) {
             throw damaged(file, offset, "the log before the file is not what the file says of it");
         }
         state.fileState(fileState, (int) offset);

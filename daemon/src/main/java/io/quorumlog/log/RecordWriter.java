@@ -1,12 +1,12 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -42,8 +42,6 @@ final class RecordWriter {
     private final Crc32c crc = new Crc32c();
     private final UnsafeBuffer ownRecord = new UnsafeBuffer(new byte[FileHeaderRecord.MAX_LENGTH]);
     private final ExpandableArrayBuffer fileIndexRecord = new ExpandableArrayBuffer();
-
-    private final UnsafeBuffer fileState = new UnsafeBuffer(new byte[FileStateRecord.MAX_LENGTH]);
 
     /** Position of the stream's last record, of whatever kind. */
     private long lastPosition;
@@ -230,7 +228,7 @@ final class RecordWriter {
     /** Writes the {@code FILE_STATE}, unless the file has no room for it: then another file must be a log's first. */
     private void writeFileState() {
         final FileBoundary boundary = state.boundary();
-        final int length = FileStateRecord.encodePayload(fileState, 0, state.cluster(), boundary);
+        final int length = boundary.snapshot().recordLength();
         boundary.written();
         if (stream.fits(length, fileIndexLength() + HARD_STATE_RESERVE)) {
             append(
@@ -238,7 +236,7 @@ final class RecordWriter {
                     boundary.index(),
                     boundary.term(),
                     boundary.timestampMs(),
-                    fileState,
+                    boundary.snapshot().buffer(),
                     LogRecord.HEADER_LENGTH,
                     length - LogRecord.HEADER_LENGTH);
             onFileState();
@@ -259,7 +257,7 @@ final class RecordWriter {
         endFile();
         stream.roll();
         state.beginBehind(record.index(), record.term(), record.timestampMs());
-        state.level().known(record.level());
+        state.level().raiseTo(record.level());
         writeFileHeader(true);
         final DirectBuffer bytes = record.buffer();
         final int length = bytes.capacity();

@@ -1,11 +1,11 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
+import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 
 /**
@@ -451,7 +451,7 @@ public final class ReplicaLog implements RaftLog {
 
     /** Index of the first entry that raises the level and is not committed; {@link Long#MAX_VALUE} if there is none. */
     public long risingIndex() {
-        return state.level().firstOpenIndex();
+        return state.level().firstUncommittedIndex();
     }
 
     /** Index of the last client entry; 0 if there is none. */

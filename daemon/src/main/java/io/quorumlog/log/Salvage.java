@@ -1,11 +1,11 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.FileStateRecord;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.state.FileStateRecord;
 
 /**
  * Shows the entries that are left of a damaged log, for a person who has no other copy. {@link Recovery} ends where the

@@ -2,11 +2,11 @@ package io.quorumlog.net;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;

@@ -28,7 +28,7 @@ final class EntryText {
         line.setLength(0);
         line.append(entry.index()).append('@').append(entry.term()).append(' ');
         line.append(Instant.ofEpochMilli(entry.timestampMs())).append(' ');
-        line.append(kind(entry.kind())).append(' ');
+        line.append(RecordKind.name(entry.kind())).append(' ');
         line.append(entry.payloadLength()).append(" \"");
         final int shown = Math.min(entry.payloadLength(), mostShown);
         final DirectBuffer bytes = entry.buffer();
@@ -40,17 +40,6 @@ final class EntryText {
             line.append(" and ").append(entry.payloadLength() - shown).append(" bytes more");
         }
         return line.append(superseded ? " (superseded)\n" : "\n");
-    }
-
-    private static String kind(final byte kind) {
-        return switch (kind) {
-            case RecordKind.CLIENT -> "client";
-            case RecordKind.NO_OP -> "no-op";
-            case RecordKind.CLUSTER -> "cluster";
-            case RecordKind.LEVEL -> "level";
-            case RecordKind.TRIM -> "trim";
-            default -> "kind " + kind;
-        };
     }
 
     private void append(final byte b) {

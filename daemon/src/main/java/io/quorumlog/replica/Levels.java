@@ -4,11 +4,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.LevelMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -10,6 +10,7 @@ import io.quorumlog.raft.Membership;
 import java.util.HexFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of the {@code CLUSTER} entry that a cluster's first leader appends: a random ID, and the member IDs in
@@ -48,9 +49,7 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
     }
 
     /**
-     * Writes the payload.
-     *
-     * @return its length, at most {@link #MAX_LENGTH}
+     * Writes the payload, and returns its length, which is at most {@link #MAX_LENGTH}.
      */
     public int encode(final MutableDirectBuffer target, final int offset) {
         target.putLong(offset + HIGH_OFFSET, high, LITTLE_ENDIAN);
@@ -65,13 +64,13 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
     }
 
     /** The version of a record with this payload. */
-    static byte recordVersion(final DirectBuffer payload, final int offset, final int length) {
+    public static byte recordVersion(final DirectBuffer payload, final int offset, final int length) {
         final int count = Short.toUnsignedInt(payload.getShort(offset + COUNT_OFFSET, LITTLE_ENDIAN));
         return (byte) (length == IDS_OFFSET + count * SIZE_OF_SHORT ? 1 : 2);
     }
 
-    /** Reads a payload; null if the bytes are not a valid one. */
-    public static ClusterIdentity decode(final DirectBuffer source, final int offset, final int length) {
+    /** Decodes a payload. Returns null if it is invalid. */
+    public static @Nullable ClusterIdentity decode(final DirectBuffer source, final int offset, final int length) {
         if (length < IDS_OFFSET) {
             return null;
         }
@@ -79,7 +78,7 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
         final long low = source.getLong(offset + LOW_OFFSET, LITTLE_ENDIAN);
         final int count = Short.toUnsignedInt(source.getShort(offset + COUNT_OFFSET, LITTLE_ENDIAN));
         final int end = IDS_OFFSET + count * SIZE_OF_SHORT;
-        if ((high | low) == 0 || length != end && length != end + SIZE_OF_SHORT) {
+        if ((high | low) == 0 || (length != end && length != end + SIZE_OF_SHORT)) {
             return null;
         }
         final int level =

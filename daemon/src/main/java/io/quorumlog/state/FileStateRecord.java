@@ -8,14 +8,12 @@ import static org.agrona.BitUtil.SIZE_OF_SHORT;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * View of a {@code FILE_STATE} record: what all entries before its file add up to. It lets the file be the first one of
- * a log, and is what a member gets whose log ends before the leader's first entry.
+ * View of a {@code FILE_STATE} record: a snapshot of the state after all entries before its file. It allows the file to
+ * be the first one of a log, and a leader sends it to a follower that needs trimmed entries.
  *
  * <pre>
  *   0             8               16              24         36              44             52
@@ -32,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code index}, {@code term} and the time are those of the last entry before the file, which is committed.
  * {@code lastClientIndex} is that of the last client entry up to there, 0 if there is none. A section has its kind
  * (2 B), two zeros, its length (4 B), and its bytes; {@code count} tells how many there are. Section 1 holds the
- * members' ids (2 B each). A reader passes over sections that it does not know.
+ * members' ids (2 B each). Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -43,8 +41,8 @@ public final class FileStateRecord {
     static final int SECTION_COUNT_OFFSET = LEVEL_OFFSET + SIZE_OF_SHORT;
     static final int SECTIONS_OFFSET = SECTION_COUNT_OFFSET + SIZE_OF_SHORT;
 
-    private static final int SECTION_HEADER_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_INT;
-    private static final int MEMBERS_SECTION = 1;
+    static final int SECTION_HEADER_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_INT;
+    static final int MEMBERS_SECTION = 1;
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH =
@@ -54,40 +52,14 @@ public final class FileStateRecord {
     private int membersOffset;
     private int membersLength;
 
-    /**
-     * Writes the payload of the record that begins at {@code offset}.
-     *
-     * @return length of the whole record
-     */
-    static int encodePayload(
-            final MutableDirectBuffer target,
-            final int offset,
-            final ClusterIdentity cluster,
-            final FileBoundary boundary) {
-        target.putLong(offset + CLUSTER_ID_HIGH_OFFSET, cluster.high(), LITTLE_ENDIAN);
-        target.putLong(offset + CLUSTER_ID_LOW_OFFSET, cluster.low(), LITTLE_ENDIAN);
-        target.putLong(offset + LAST_CLIENT_INDEX_OFFSET, boundary.lastClientIndex(), LITTLE_ENDIAN);
-        target.putLong(offset + TRIMMED_BEFORE_OFFSET, boundary.trimmedBefore(), LITTLE_ENDIAN);
-        target.putShort(offset + LEVEL_OFFSET, (short) boundary.level(), LITTLE_ENDIAN);
-        target.putShort(offset + SECTION_COUNT_OFFSET, (short) 1, LITTLE_ENDIAN);
-        final Membership members = cluster.membership();
-        final int section = offset + SECTIONS_OFFSET;
-        target.putShort(section, (short) MEMBERS_SECTION, LITTLE_ENDIAN);
-        target.putShort(section + SIZE_OF_SHORT, (short) 0, LITTLE_ENDIAN);
-        target.putInt(section + 2 * SIZE_OF_SHORT, members.size() * SIZE_OF_SHORT, LITTLE_ENDIAN);
-        ClusterIdentity.encodeMembers(members, target, section + SECTION_HEADER_LENGTH);
-
-        return SECTIONS_OFFSET + SECTION_HEADER_LENGTH + members.size() * SIZE_OF_SHORT;
-    }
-
-    /** Wraps a whole record of this kind, whose checksum is right. */
+    /** Wraps a complete record whose checksum has been verified. */
     public FileStateRecord wrap(final DirectBuffer record) {
         buffer.wrap(record);
         membersOffset = 0;
         return this;
     }
 
-    /** Whether the sections fill the record to its end, and one of them names members. Before this, nothing is read. */
+    /** Checks that the sections fill the record exactly and include the members. Call it before any accessor. */
     public boolean isWellFormed() {
         final int length = buffer.capacity();
         if (length < SECTIONS_OFFSET || (clusterIdHigh() | clusterIdLow()) == 0 || level() < Level.RETENTION) {
@@ -122,7 +94,7 @@ public final class FileStateRecord {
     }
 
     /** That entry's timestamp. */
-    long timestampMs() {
+    public long timestampMs() {
         return buffer.getLong(LogRecord.TIMESTAMP_OFFSET, LITTLE_ENDIAN);
     }
 
@@ -134,15 +106,15 @@ public final class FileStateRecord {
         return buffer.getLong(CLUSTER_ID_LOW_OFFSET, LITTLE_ENDIAN);
     }
 
-    long lastClientIndex() {
+    public long lastClientIndex() {
         return buffer.getLong(LAST_CLIENT_INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
-    long trimmedBefore() {
+    public long trimmedBefore() {
         return buffer.getLong(TRIMMED_BEFORE_OFFSET, LITTLE_ENDIAN);
     }
 
-    int level() {
+    public int level() {
         return Short.toUnsignedInt(buffer.getShort(LEVEL_OFFSET, LITTLE_ENDIAN));
     }
 
@@ -155,7 +127,7 @@ public final class FileStateRecord {
     }
 
     /** The whole record. */
-    DirectBuffer buffer() {
+    public DirectBuffer buffer() {
         return buffer;
     }
 }

@@ -2,41 +2,38 @@ package io.quorumlog.state;
 
 import java.util.Arrays;
 
-/**
- * A number that all members agree on, and that only rises: entries name it. What an entry names counts once the entry
- * is committed, and is taken back if the entry is superseded before. One thread; allocates only where many such entries
- * wait for their commit.
- */
-final class AgreedNumber {
+/** A replicated number that never decreases. Allocates only if many of its entries are uncommitted at once. */
+public abstract class MonotonicValue implements StateComponent {
     private long value;
-    private long index; // of the entry that named it; 0 if that was not read
+    private long index;
+    // The uncommitted entries, in ascending order of index.
     private long[] indexes = new long[4];
     private long[] values = new long[4];
-    private int size; // entries that are not known to be committed, ascending
+    private int size;
 
-    AgreedNumber(final long first) {
-        value = first;
+    MonotonicValue(final long initial) {
+        value = initial;
     }
 
-    /** An entry names a number. */
-    void add(final long index, final long named) {
+    /** Records an uncommitted entry that proposes a value. */
+    final void add(final long entryIndex, final long proposed) {
         if (size == indexes.length) {
             indexes = Arrays.copyOf(indexes, 2 * size);
             values = Arrays.copyOf(values, 2 * size);
         }
-        indexes[size] = index;
-        values[size++] = named;
+        indexes[size] = entryIndex;
+        values[size++] = proposed;
     }
 
-    /** The entries from an index on are superseded. */
-    void removeFrom(final long index) {
-        while (size > 0 && indexes[size - 1] >= index) {
+    @Override
+    public final void truncateFrom(final long from) {
+        while (size > 0 && indexes[size - 1] >= from) {
             size--;
         }
     }
 
-    /** The entries up to an index are committed. */
-    void commit(final long commitIndex) {
+    @Override
+    public final void commitUpTo(final long commitIndex) {
         if (size > 0 && indexes[0] <= commitIndex) {
             int committed = 0;
             while (committed < size && indexes[committed] <= commitIndex) {
@@ -52,31 +49,31 @@ final class AgreedNumber {
         }
     }
 
-    /** Takes a number that is known to be committed, though its entry was not read. */
-    void known(final long committed) {
+    /** Adopts a value that is known to be committed, although its entry was not read. */
+    public final void raiseTo(final long committed) {
         if (committed > value) {
             value = committed;
             index = 0;
         }
     }
 
-    /** The number by all that is committed. */
-    long value() {
+    /** Returns the committed value. */
+    public final long value() {
         return value;
     }
 
-    /** Index of the entry that named {@link #value()}; 0 where that was not read, or no entry has named one. */
-    long index() {
+    /** Returns the index of the entry that set {@link #value()}; 0 if there is none or it was not read. */
+    public final long index() {
         return index;
     }
 
-    /** Index of the first entry that names a number and is not known to be committed; {@link Long#MAX_VALUE} if none. */
-    long firstOpenIndex() {
+    /** Returns the index of the first uncommitted entry, or {@link Long#MAX_VALUE} if there is none. */
+    public final long firstUncommittedIndex() {
         return size == 0 ? Long.MAX_VALUE : indexes[0];
     }
 
-    /** The number as it will be when all entries are committed. */
-    long newest() {
+    /** Returns the value that results if all entries are committed. */
+    public final long newest() {
         long newest = value;
         for (int i = 0; i < size; i++) {
             newest = Math.max(newest, values[i]);

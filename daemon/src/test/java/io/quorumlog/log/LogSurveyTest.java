@@ -1,6 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.ClusterIdentity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.ClusterIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

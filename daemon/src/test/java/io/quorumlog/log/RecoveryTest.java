@@ -1,6 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.ClusterIdentity;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream.CrashFate;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.ClusterIdentity;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

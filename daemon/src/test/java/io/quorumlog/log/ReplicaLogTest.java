@@ -1,6 +1,5 @@
 package io.quorumlog.log;
 
-import io.quorumlog.state.ClusterIdentity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +11,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.ClusterIdentity;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

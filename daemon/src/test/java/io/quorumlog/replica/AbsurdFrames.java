@@ -11,9 +11,9 @@ import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.ClusterIdentity;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 

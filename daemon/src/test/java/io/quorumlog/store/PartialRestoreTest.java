@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

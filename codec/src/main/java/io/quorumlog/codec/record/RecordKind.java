@@ -28,23 +28,40 @@ public final class RecordKind {
     /** The last kind of own record that this version knows. */
     public static final byte LAST_OWN_KIND = FILE_STATE;
 
-    private RecordKind() {}
+    private static final int ANY_LENGTH = -1;
 
     /**
-     * The version with which a record of this kind is written: 1, or 2 where members of the first {@link Level} don't
-     * know the kind. They refuse the version, on the wire and on the disk.
+     * The properties of an entry kind.
+     *
+     * @param version the record version; members that do not know the kind reject it, on the wire and on disk
      */
+    private record Row(String name, int version, int payloadLength) {}
+
+    /** Indexed by kind, starting at {@link #CLIENT}. */
+    private static final Row[] ENTRIES = {
+        new Row("client", 1, ANY_LENGTH),
+        new Row("no-op", 1, ANY_LENGTH),
+        new Row("cluster", 1, ANY_LENGTH),
+        new Row("level", 2, Short.BYTES),
+        new Row("trim", 2, Long.BYTES),
+    };
+
+    private RecordKind() {}
+
+    /** Returns the record version: 1, or 2 for kinds that members of the first {@link Level} do not know. */
     public static byte version(final byte kind) {
-        return (byte) (kind == LEVEL || kind == TRIM || kind == FILE_STATE ? 2 : 1);
+        return (byte) (isEntry(kind) ? ENTRIES[kind - CLIENT].version() : kind == FILE_STATE ? 2 : 1);
     }
 
-    /** Whether an entry of this kind may have a payload of so many bytes, where that follows from the kind. */
+    /** Returns false if entries of this kind have a fixed payload length, and it is not this one. */
     public static boolean isLengthRight(final byte kind, final int payloadLength) {
-        return switch (kind) {
-            case LEVEL -> payloadLength == Short.BYTES;
-            case TRIM -> payloadLength == Long.BYTES;
-            default -> true;
-        };
+        final int expected = isEntry(kind) ? ENTRIES[kind - CLIENT].payloadLength() : ANY_LENGTH;
+        return expected == ANY_LENGTH || expected == payloadLength;
+    }
+
+    /** Returns the name that {@code --dump} prints for an entry. */
+    public static String name(final byte kind) {
+        return isEntry(kind) ? ENTRIES[kind - CLIENT].name() : "kind " + kind;
     }
 
     /** Whether records of this kind take an index in the replicated log. */

@@ -169,9 +169,9 @@ enum SourceDefect implements KnownMistake {
             350,
             100,
             Set.of("LevelIsAgreed"),
-            "log/LogState.java",
-            "level.removeFrom(index);",
-            ""),
+            "state/StateMachine.java",
+            "component.truncateFrom(index);",
+            "if (component != level) { component.truncateFrom(index); }"),
     TRIM_THAT_COUNTS_BEFORE_IT_IS_COMMITTED(
             "40",
             "entries are refused as soon as the entry that trims them is appended",
