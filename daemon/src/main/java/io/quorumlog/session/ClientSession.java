@@ -90,7 +90,7 @@ public final class ClientSession {
             outcome = Outcome.TAKEN;
             needsMore = false;
         }
-        if (isEchoing) {
+        if (isEchoing && !isClosed) {
             position += takeText(buffer, position, limit);
         }
         boolean taken = true;
