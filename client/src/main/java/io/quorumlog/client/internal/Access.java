@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
 /** Who the client is and whom it trusts, for each connection that it opens. Immutable but for files that change. */
 public final class Access {
     /** Nobody in particular, for nodes that serve everybody. */
-    public static final Access ANONYMOUS = new Access(null, null, null, false);
+    public static final Access ANONYMOUS = new Access(null, null, null, false, true);
 
     private static final Logger LOG = System.getLogger("io.quorumlog.client.QuorumLogClient");
 
@@ -18,15 +18,17 @@ public final class Access {
     private final SSLContext tls; // what the program has made; or null
     private final TlsContext tlsFiles; // or null
     private final boolean hasCertificate;
+    private final boolean verifiesHost;
 
     /** @param isOptional whether to continue if it is refused and the node serves the client anyway. */
     record Login(byte[] request, boolean isOptional) {}
 
-    private Access(Login login, SSLContext tls, TlsContext tlsFiles, boolean hasCertificate) {
+    private Access(Login login, SSLContext tls, TlsContext tlsFiles, boolean hasCertificate, boolean verifiesHost) {
         this.login = login;
         this.tls = tls;
         this.tlsFiles = tlsFiles;
         this.hasCertificate = hasCertificate;
+        this.verifiesHost = verifiesHost;
     }
 
     /**
@@ -42,17 +44,28 @@ public final class Access {
             throw new IllegalArgumentException(
                     "the password of user '" + user + "' is " + (password == null ? "null" : "empty"));
         }
-        return new Access(new Login(Requests.of("AUTH", user, password), false), tls, tlsFiles, hasCertificate);
+        return new Access(
+                new Login(Requests.of("AUTH", user, password), false), tls, tlsFiles, hasCertificate, verifiesHost);
     }
 
     /** The same as the user {@code default}. The password may be meant for another program, so the login is optional. */
     public Access withPassword(String password) {
-        return new Access(new Login(withUser("default", password).login.request, true), tls, tlsFiles, hasCertificate);
+        return new Access(
+                new Login(withUser("default", password).login.request, true),
+                tls,
+                tlsFiles,
+                hasCertificate,
+                verifiesHost);
     }
 
     /** The same with TLS, set up by the program. */
     public Access withTls(SSLContext context) {
-        return new Access(login, context, null, false);
+        return new Access(login, context, null, false, true);
+    }
+
+    /** Like {@link #withTls(SSLContext)}, but without host name verification. Only for nodes on this machine. */
+    public Access withTlsForAnyHost(SSLContext context) {
+        return new Access(login, context, null, false, false);
     }
 
     /**
@@ -61,12 +74,16 @@ public final class Access {
      * @throws IOException in one line that names the file and what is wrong with it.
      */
     public Access withTls(TlsFiles files) throws IOException {
-        return new Access(login, null, TlsContext.open(files), files.cert() != null);
+        return new Access(login, null, TlsContext.open(files), files.cert() != null, true);
     }
 
     /** Whether the nodes may allow it more than others. */
     public boolean isSomebody() {
         return login != null || hasCertificate;
+    }
+
+    boolean verifiesHost() {
+        return verifiesHost;
     }
 
     /** The request that makes the client known; null if there is none. */

@@ -110,7 +110,7 @@ public final class NodeConnection implements AutoCloseable {
             connection.lastHeardNs = System.nanoTime();
             SSLContext context = access.tls();
             if (context != null) {
-                connection.beginTls(context, deadlineNs);
+                connection.beginTls(context, access.verifiesHost(), deadlineNs);
             }
             return connection;
         } catch (IOException | RuntimeException e) {
@@ -120,8 +120,10 @@ public final class NodeConnection implements AutoCloseable {
         }
     }
 
-    private void beginTls(SSLContext context, long deadlineNs) throws IOException {
-        tls = TlsStream.client(channel, context, address.host(), address.port());
+    private void beginTls(SSLContext context, boolean verifiesHost, long deadlineNs) throws IOException {
+        tls = verifiesHost
+                ? TlsStream.client(channel, context, address.host(), address.port())
+                : TlsStream.clientOfAnyHost(channel, context);
         stream = tls;
         try {
             for (int awaited = shakeHands(); awaited != 0; awaited = shakeHands()) {

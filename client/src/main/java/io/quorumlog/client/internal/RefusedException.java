@@ -12,4 +12,8 @@ public final class RefusedException extends IOException {
     RefusedException(String message) {
         super(message);
     }
+
+    RefusedException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

@@ -20,10 +20,10 @@ final class TlsTrouble {
     static IOException of(SSLException e, String host) {
         String message = String.valueOf(e.getMessage());
         if (message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
-            return new RefusedException("speaks no TLS at this port");
+            return new RefusedException("speaks no TLS at this port", e);
         }
         if (message.contains("alert: ") && message.contains("certificate")) {
-            return new RefusedException("refuses this client's certificate (" + message + ")");
+            return new RefusedException("refuses this client's certificate (" + message + ")", e);
         }
         boolean isCertificate = false;
         Throwable last = e;
@@ -31,7 +31,7 @@ final class TlsTrouble {
             isCertificate |= cause instanceof CertificateException;
             last = cause;
         }
-        return isCertificate ? new RefusedException("shows a certificate " + fault(last, host)) : e;
+        return isCertificate ? new RefusedException("shows a certificate " + fault(last, host), e) : e;
     }
 
     /** @param reason the exception that is the cause of all others */

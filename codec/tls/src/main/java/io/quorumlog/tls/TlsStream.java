@@ -75,6 +75,13 @@ public final class TlsStream implements ByteChannel, GatheringByteChannel {
         return dialed(socket, engine, chain -> {});
     }
 
+    /** For a client of a node on the same machine. The certificate must be trusted, but may be for any host. */
+    public static TlsStream clientOfAnyHost(final ByteChannel socket, final SSLContext context) {
+        final SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(true);
+        return dialed(socket, engine, chain -> {});
+    }
+
     /** For a member that dials another one. The caller checks for whom {@link #certificate} is. */
     public static TlsStream member(final ByteChannel socket, final TlsContext context) {
         final SSLEngine engine = context.current().createSSLEngine();
