@@ -29,6 +29,7 @@ RUN chmod 755 programs/*
 # The web console is an image of its own: a node needs none of it.
 FROM build AS build-console
 COPY client/src/main client/src/main
+COPY client/processes/src/main client/processes/src/main
 COPY client/cli/src/main client/cli/src/main
 RUN mvn -B -q package -Dmaven.test.skip=true -Dexec.skip -pl client/cli -am
 

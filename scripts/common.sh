@@ -109,9 +109,10 @@ use_utf8() {
 # Builds client and daemon, and bench if its jar is among these. Without the tests' classes, unless $build_tests says
 # otherwise.
 build_tests=-Dmaven.test.skip=true
+product_modules=client/cli,daemon
 test_module=
 build() {
-    modules=client/cli,daemon${test_module:+,$test_module}
+    modules=$product_modules${test_module:+,$test_module}
     for jar in "$@"; do
         [ "$jar" != "$bench_jar" ] || modules=$modules,bench
     done
@@ -145,8 +146,9 @@ is_stale() {
 is_jar_stale() {
     module=${1%/target/*}
     library=$module
-    [ "$1" != "$client_jar" ] || library=$root/client
-    is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main"
+    helpers=$module
+    [ "$1" != "$client_jar" ] || library=$root/client helpers=$root/client/processes
+    is_stale "$1" "$module/pom.xml" "$module/src/main" "$library/pom.xml" "$library/src/main" "$helpers/src/main"
 }
 
 # Builds if one of these has not been built since a source of it changed. What can't be built anew is taken as it is.

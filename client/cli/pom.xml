@@ -28,6 +28,15 @@
       <artifactId>quorumlog-codec</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-processes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -23,8 +23,8 @@ final class UnreadVariables {
 
     /** Of the text client and the scripts, which may share their environment with a node. */
     private static final List<String> OF_CLIENTS = List.of(
-            LocalQuestions.USER,
-            LocalQuestions.PASSWORD,
+            Setting.VARIABLE_PREFIX + "USER",
+            Setting.VARIABLE_PREFIX + "PASSWORD",
             Setting.VARIABLE_PREFIX + "TLS",
             Setting.VARIABLE_PREFIX + "SERVERS");
 

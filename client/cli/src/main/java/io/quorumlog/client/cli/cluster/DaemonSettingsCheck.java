@@ -1,0 +1,56 @@
+package io.quorumlog.client.cli.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.ZipFile;
+
+/** Has the daemon check the settings in the environment, in a JVM of its own. Only the daemon knows the rules. */
+record DaemonSettingsCheck(Installation installation, Environment environment, Terminal terminal) {
+    private static final String MAIN_CLASS = "io.quorumlog.node.SettingsCheck";
+
+    /** Warns about misspelled settings, and fails if one is invalid. */
+    void validate(Topology topology) throws IOException, InterruptedException {
+        Subprocess check = run(topology);
+        if (check.status() == CommandException.INVALID_INPUT) {
+            throw new CommandException(CommandException.INVALID_INPUT, check.text());
+        }
+        if (check.status() != 0) {
+            throw CommandException.failure(java() + " does not run");
+        }
+    }
+
+    /** Only warns about misspelled settings. */
+    void warn(Topology topology) throws IOException, InterruptedException {
+        run(topology);
+    }
+
+    private Subprocess run(Topology topology) throws IOException, InterruptedException {
+        // Settings and their misspellings begin with Q. Without any, the start of a JVM can be saved.
+        if (environment.variables().keySet().stream().noneMatch(name -> name.regionMatches(true, 0, "Q", 0, 1))) {
+            return new Subprocess(0, "", "");
+        }
+        List<String> command = new ArrayList<>(List.of(java().toString()));
+        command.addAll(installation.javaFlags());
+        command.addAll(List.of("-cp", installation.daemonJar().toString()));
+        command.addAll(entryPoint());
+        command.add(topology.members());
+        Subprocess check = Subprocess.run(command);
+        terminal.err().print(RawText.decode(check.errors()));
+        return check;
+    }
+
+    /** The jar is not rebuilt while nodes run, so it may be that of release 0.1 or 0.2. */
+    private List<String> entryPoint() throws IOException {
+        try (ZipFile jar = new ZipFile(installation.daemonJar().toFile())) {
+            return jar.getEntry(MAIN_CLASS.replace('.', '/') + ".class") != null
+                    ? List.of(MAIN_CLASS)
+                    : List.of("io.quorumlog.node.ClusterProbe", "startable");
+        }
+    }
+
+    private static Path java() {
+        return Path.of(System.getProperty("java.home"), "bin", "java");
+    }
+}

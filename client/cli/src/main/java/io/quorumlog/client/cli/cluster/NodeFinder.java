@@ -1,0 +1,66 @@
+package io.quorumlog.client.cli.cluster;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds the processes of nodes. A pid file is only a hint: it may be missing or overwritten, and its number may belong
+ * to another process by now.
+ */
+record NodeFinder(DataDirectory data) {
+    /** Returns the processes of those nodes that run, ordered by ID. */
+    Map<Integer, OsProcess> find(List<Integer> ids) throws IOException, InterruptedException {
+        Map<Integer, OsProcess> running = new TreeMap<>();
+        for (int id : ids) {
+            Optional<OsProcess> recorded = readPidFile(id);
+            if (recorded.isPresent() && isNode(recorded.get(), id)) {
+                running.put(id, recorded.get());
+            } else {
+                search(id).ifPresent(process -> running.put(id, process));
+            }
+        }
+        return running;
+    }
+
+    private Optional<OsProcess> readPidFile(int id) {
+        try {
+            return Files.readString(data.pidFile(id), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .findFirst()
+                    .map(String::strip)
+                    .filter(line -> line.matches("[1-9][0-9]{0,9}"))
+                    .map(line -> new OsProcess(Long.parseLong(line)));
+        } catch (IOException missingOrUnreadable) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<OsProcess> search(int id) throws IOException, InterruptedException {
+        if (!OsProcess.HAS_PROC) {
+            return Optional.empty();
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+            for (Path entry : entries) {
+                OsProcess process =
+                        new OsProcess(Long.parseLong(entry.getFileName().toString()));
+                if (process.commandLineContains(data.node(id).toString()) && isNode(process, id)) {
+                    return Optional.of(process);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The lock file identifies a node whose directory was moved or linked after it started. */
+    private boolean isNode(OsProcess process, int id) throws IOException, InterruptedException {
+        return process.hasArguments("--data-dir", data.node(id).toString())
+                || process.hasOpen(data.node(id).resolve(DirectoryLocks.FILE_NAME));
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorumlog.client.cli.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Signals a set of nodes and waits for them to exit. Their processes are found once, since their files may vanish. */
+final class NodeSignals {
+    static final int STOP_TIMEOUT_S = 15;
+
+    private static final int POLL_MS = 20;
+
+    private final DataDirectory data;
+    private final List<Integer> ids;
+    private final Map<Integer, OsProcess> running;
+
+    private NodeSignals(DataDirectory data, List<Integer> ids, Map<Integer, OsProcess> running) {
+        this.data = data;
+        this.ids = ids;
+        this.running = running;
+    }
+
+    /** Fails at once if one of the nodes belongs to another user, because no signal would reach it. */
+    static NodeSignals of(DataDirectory data, List<Integer> ids) throws IOException, InterruptedException {
+        Map<Integer, OsProcess> running = new NodeFinder(data).find(ids);
+        List<String> foreign = new ArrayList<>();
+        for (Map.Entry<Integer, OsProcess> node : running.entrySet()) {
+            OsProcess process = node.getValue();
+            if (!process.signal("0") && process.isRunning()) {
+                foreign.add("node " + node.getKey() + " (process " + process.pid() + ") of user " + process.user());
+            }
+        }
+        if (!foreign.isEmpty()) {
+            throw CommandException.failure(
+                    "not run by you, so only that user or root can do this: " + String.join(", ", foreign));
+        }
+        return new NodeSignals(data, ids, running);
+    }
+
+    /** Stops every node of the cluster, even if the file that records its size was deleted. */
+    static void stopAll(DataDirectory data) throws IOException, InterruptedException {
+        List<Integer> left = of(data, data.readTopology().map(Topology::ids).orElse(Topology.allPossibleIds()))
+                .terminate();
+        if (!left.isEmpty()) {
+            throw CommandException.failure("still running after " + STOP_TIMEOUT_S + " s: node "
+                    + left.stream().map(String::valueOf).collect(Collectors.joining(" "))
+                    + "; scripts/cluster kill ID ends it");
+        }
+    }
+
+    boolean isAnyRunning() {
+        return !running.isEmpty();
+    }
+
+    void send(String signal) throws IOException, InterruptedException {
+        for (OsProcess process : running.values()) {
+            process.signal(signal);
+        }
+    }
+
+    /** Asks the nodes to stop, and returns the IDs of those that did not. */
+    List<Integer> terminate() throws IOException, InterruptedException {
+        send("TERM");
+        send("CONT"); // A paused process does not handle TERM.
+        return awaitExit();
+    }
+
+    /** Returns the IDs of the nodes that did not exit in time, and deletes the pid files of the others. */
+    List<Integer> awaitExit() throws IOException, InterruptedException {
+        List<Integer> left = new ArrayList<>();
+        for (int id : ids) {
+            OsProcess process = running.get(id);
+            if (process != null && !awaitExit(process)) {
+                left.add(id);
+            } else if (Files.exists(data.pidFile(id))) {
+                Files.deleteIfExists(data.pidFile(id));
+            }
+        }
+        return left;
+    }
+
+    private static boolean awaitExit(OsProcess process) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + Duration.ofSeconds(STOP_TIMEOUT_S).toNanos();
+        while (process.isRunning()) {
+            if (System.nanoTime() - deadlineNs > 0) {
+                return false;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        return true;
+    }
+}

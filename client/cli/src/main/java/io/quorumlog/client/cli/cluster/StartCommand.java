@@ -1,0 +1,83 @@
+package io.quorumlog.client.cli.cluster;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** {@code start}: starts the nodes that do not run, and waits for a leader. */
+record StartCommand(Installation installation, Environment environment, Terminal terminal) {
+    int run(List<String> arguments) throws IOException, InterruptedException {
+        DataDirectory data = installation.data();
+        StartPlan plan = StartPlan.of(arguments, data, environment);
+        Topology topology = plan.topology();
+        Map<Integer, OsProcess> processes = new TreeMap<>(plan.running());
+        if (!plan.stoppedIds().isEmpty()) {
+            check(plan);
+            data.writeTopology(topology);
+            NodeLauncher launcher = new NodeLauncher(installation, topology, environment, terminal);
+            boolean restoreSettings = !plan.running().isEmpty();
+            for (int id : plan.stoppedIds()) {
+                processes.put(id, launcher.launch(id, restoreSettings));
+            }
+        }
+        try (StartupWatch watch = new StartupWatch(processes, topology, data, environment, terminal)) {
+            OptionalInt leader = watch.awaitLeader();
+            if (leader.isEmpty()) {
+                return CommandException.FAILED;
+            }
+            printSummary(plan, leader.getAsInt());
+        }
+        return terminal.out().checkError() ? CommandException.FAILED : 0;
+    }
+
+    /** Finds every problem that can be found before anything is written. */
+    private void check(StartPlan plan) throws IOException, InterruptedException {
+        Topology topology = plan.topology();
+        new DaemonSettingsCheck(installation, environment, terminal).validate(topology);
+        String taken = plan.stoppedIds().stream()
+                .flatMap(id -> Stream.of(topology.clientPort(id), topology.peerPort(id)))
+                .filter(port -> !isFree(port))
+                .map(String::valueOf)
+                .collect(Collectors.joining(" "));
+        if (!taken.isEmpty()) {
+            throw CommandException.failure("already taken by another process: port " + taken + " of " + Topology.HOST);
+        }
+        plan.stoppedIds().forEach(new SavedSettings(installation.data())::read);
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    private void printSummary(StartPlan plan, int leader) {
+        Topology topology = plan.topology();
+        List<String> addresses = topology.ids().stream()
+                .map(id -> Topology.HOST + ":" + topology.clientPort(id))
+                .toList();
+        // The client needs no flag for the default ports.
+        String client = topology.firstClientPort() == Topology.DEFAULT.firstClientPort()
+                ? "scripts/client"
+                : "scripts/client --servers " + String.join(",", addresses);
+        PrintStream out = terminal.out();
+        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "ran already" : "run") + ", node "
+                + leader + " leads. Clients connect to:");
+        addresses.forEach(address -> out.println("  " + address));
+        out.println("Next, type:");
+        out.println("  " + client + " append \"hello\"");
+        out.println("  " + client + " web             # the same in a browser");
+    }
+}

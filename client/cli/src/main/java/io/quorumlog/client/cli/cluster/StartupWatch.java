@@ -1,0 +1,149 @@
+package io.quorumlog.client.cli.cluster;
+
+import io.quorumlog.client.internal.Deadlines;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Waits until started nodes are ready, and reports those that exit instead. */
+final class StartupWatch implements AutoCloseable {
+    private static final int TIMEOUT_S = 60;
+    /** How long a restarted node may take to learn the leader. Without a majority there is none. */
+    private static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int POLL_MS = 25;
+    private static final int LOG_TAIL_BYTES = 1 << 16;
+
+    private record Node(int id, OsProcess process, NodeProbe probe) {}
+
+    private final DataDirectory data;
+    private final Terminal terminal;
+    private final List<Node> nodes;
+    private final long deadlineNs = Deadlines.after(Duration.ofSeconds(TIMEOUT_S));
+
+    StartupWatch(
+            Map<Integer, OsProcess> processes,
+            Topology topology,
+            DataDirectory data,
+            Environment environment,
+            Terminal terminal) {
+        this.data = data;
+        this.terminal = terminal;
+        this.nodes = processes.entrySet().stream()
+                .map(node -> new Node(
+                        node.getKey(), node.getValue(), NodeProbe.of(node.getKey(), topology, data, environment)))
+                .toList();
+    }
+
+    /**
+     * Waits for a leader that has committed, and then for all nodes that are not paused, since clients get the
+     * addresses of all. Returns the leader's ID, or nothing if a node has exited.
+     */
+    OptionalInt awaitLeader() throws InterruptedException {
+        OptionalInt leader = OptionalInt.empty();
+        while (!isPast(deadlineNs)) {
+            if (reportExited()) {
+                return OptionalInt.empty();
+            }
+            if (leader.isEmpty()) {
+                leader = nodes.stream()
+                        .filter(node -> node.probe().isLeader())
+                        .mapToInt(Node::id)
+                        .findFirst();
+            }
+            if (leader.isEmpty()) {
+                failIfAllRefuse();
+            } else if (nodes.stream()
+                    .allMatch(node -> node.process().isPaused() || node.probe().responds())) {
+                return leader;
+            }
+            Thread.sleep(POLL_MS);
+        }
+        if (leader.isEmpty()) {
+            throw CommandException.failure(
+                    "no leader within " + TIMEOUT_S + " s; see data/node-*/node.log and scripts/cluster status");
+        }
+        return leader;
+    }
+
+    /** Waits until the only watched node responds, and briefly until it knows a leader. Returns false if it exits. */
+    boolean awaitRejoin() throws InterruptedException {
+        Node node = nodes.get(0);
+        boolean hasResponded = false;
+        long endNs = deadlineNs;
+        while (!isPast(endNs)) {
+            if (reportExited()) {
+                return false;
+            }
+            Map<String, String> status = node.probe().status();
+            Optional<String> refusal = node.probe().refusal();
+            if (refusal.isPresent()) {
+                terminal.warn(refusal.get());
+                return true;
+            }
+            if (!status.isEmpty()) {
+                if (!"0".equals(status.get("leader_id"))) {
+                    return true;
+                }
+                hasResponded = true;
+                endNs = Deadlines.earlier(endNs, Deadlines.after(FOLLOW_TIMEOUT));
+            }
+            Thread.sleep(POLL_MS);
+        }
+        if (!hasResponded) {
+            throw CommandException.failure(
+                    "node " + node.id() + " does not answer within " + TIMEOUT_S + " s; see " + data.log(node.id()));
+        }
+        return true;
+    }
+
+    private void failIfAllRefuse() {
+        Optional<String> reason = Optional.empty();
+        for (Node node : nodes) {
+            if (node.probe().refusal().isPresent()) {
+                reason = node.probe().refusal();
+            } else if (!node.process().isPaused()) {
+                return;
+            }
+        }
+        if (reason.isPresent()) {
+            throw CommandException.failure(
+                    nodes.size() + " node(s) run, but who leads can't be asked: " + reason.get());
+        }
+    }
+
+    private boolean reportExited() {
+        List<Node> exited =
+                nodes.stream().filter(node -> !node.process().isRunning()).toList();
+        exited.forEach(node -> terminal.warnRaw("node " + node.id() + " has ended: " + lastLogLine(node.id())));
+        return !exited.isEmpty();
+    }
+
+    private String lastLogLine(int id) {
+        try (RandomAccessFile log = new RandomAccessFile(data.log(id).toFile(), "r")) {
+            long length = log.length();
+            byte[] tail = new byte[(int) Math.min(length, LOG_TAIL_BYTES)];
+            log.seek(length - tail.length);
+            log.readFully(tail);
+            String text = new String(tail, StandardCharsets.ISO_8859_1);
+            int end = text.endsWith("\n") ? text.length() - 1 : text.length();
+            return text.substring(text.lastIndexOf('\n', end - 1) + 1, end);
+        } catch (IOException noLog) {
+            return "";
+        }
+    }
+
+    private static boolean isPast(long timeNs) {
+        return System.nanoTime() - timeNs >= 0;
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.probe().close());
+    }
+}

@@ -1,0 +1,175 @@
+package io.quorumlog.client.cli.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cases that need no running node. ScriptsIT has the others. */
+final class ClusterMainTest {
+    private record Outcome(int status, String out, String err) {}
+
+    private final Map<String, String> environment = new HashMap<>();
+    private String input = "";
+    private Path root;
+    private Path data;
+
+    @BeforeEach
+    void useEmptyClone(@TempDir Path directory) throws IOException {
+        root = directory.toRealPath();
+        data = root.resolve("data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "10", "ten", "", "-1"})
+    void startRejectsAnInvalidSize(String size) throws Exception {
+        assertEquals(usageError("N=" + size + ": must be a whole number from 1 to 9"), run("start", size));
+        assertFalse(Files.exists(data));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7000, 7002, CLIENT_PORT=7000 PEER_PORT=7002: must be 3 or more apart",
+        "7002, 7000, CLIENT_PORT=7002 PEER_PORT=7000: must be 3 or more apart",
+        "07, 7000, CLIENT_PORT=07: must be a whole number from 1 to 65527",
+        "7000, 65528, PEER_PORT=65528: must be a whole number from 1 to 65527"
+    })
+    void startRejectsInvalidPorts(String clientPort, String peerPort, String message) throws Exception {
+        environment.putAll(Map.of("CLIENT_PORT", clientPort, "PEER_PORT", peerPort));
+
+        assertEquals(usageError(message), run("start"));
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
+    void startNamesThePortsThatAreTaken() throws Exception {
+        try (ServerSocket client = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            environment.put("CLIENT_PORT", Integer.toString(client.getLocalPort()));
+            environment.put("PEER_PORT", Integer.toString(peer.getLocalPort()));
+
+            String ports = client.getLocalPort() + " " + peer.getLocalPort();
+            assertEquals(
+                    failure("already taken by another process: port " + ports + " of 127.0.0.1"), run("start", "1"));
+        }
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
+    void startDoesNotResizeACluster() throws Exception {
+        recordTwoNodes();
+
+        assertEquals(failure(data + " holds a cluster of 2; scripts/cluster wipe deletes it"), run("start", "3"));
+    }
+
+    @Test
+    void anErrorIsOneLineWhateverWasTyped() throws Exception {
+        assertEquals(usageError("N=a?b?: must be a whole number from 1 to 9"), run("start", "a\nb\033"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "pause", "resume", "restart"})
+    void nodeCommandsNeedAClusterAndOneOfItsIds(String command) throws Exception {
+        assertEquals(
+                failure("there is no cluster in " + data + "; scripts/cluster start makes one"), run(command, "1"));
+
+        recordTwoNodes();
+        assertEquals(usageError("ID=3: must be a whole number from 1 to 2"), run(command, "3"));
+    }
+
+    @Test
+    void stoppedNodesAreListedAndCannotBeSignalled() throws Exception {
+        recordTwoNodes();
+
+        String down = " down pid=- role=- term=- commit_index=- leader=-\n";
+        assertEquals(new Outcome(0, "1" + down + "2" + down, ""), run("status"));
+        assertEquals(new Outcome(0, "0\n", ""), run("count-running"));
+        assertEquals(failure("node 2 does not run"), run("pause", "2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, true", "' YES ', true", "'', false", "n, false", "yes please, false"})
+    void wipeAsksFirst(String answer, boolean isWiped) throws Exception {
+        recordTwoNodes();
+        input = answer + "\n";
+
+        Outcome outcome = run("wipe");
+
+        assertEquals("Stop all nodes and delete " + data + "? [y/N] \n", outcome.out());
+        assertEquals(isWiped ? 0 : 1, outcome.status());
+        assertEquals(isWiped, !Files.exists(data));
+    }
+
+    @Test
+    void wipeRefusesWhileADirectoryIsLocked() throws Exception {
+        Path used = Files.createDirectories(data.resolve("mine"));
+        try (FileChannel lock =
+                FileChannel.open(used.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            assertTrue(lock.lock().isValid());
+
+            assertEquals(
+                    failure("a node that was not started here uses " + used + "; nothing was deleted"),
+                    run("wipe", "--yes"));
+        }
+        assertEquals(new Outcome(0, "", ""), run("wipe", "--yes"));
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
+    void wipeDoesNotFollowLinksInsideANodeDirectory() throws Exception {
+        Path other = Files.createDirectory(root.resolve("other"));
+        Path photo = Files.createFile(other.resolve("photo"));
+        Files.createSymbolicLink(Files.createDirectories(data.resolve("node-1")).resolve("link"), other);
+
+        assertEquals(new Outcome(0, "", ""), run("wipe", "--yes"));
+
+        assertFalse(Files.exists(data));
+        assertTrue(Files.exists(photo));
+    }
+
+    private void recordTwoNodes() throws IOException {
+        new DataDirectory(data).writeTopology(new Topology(2, 7000, 8000));
+    }
+
+    private static Outcome failure(String message) {
+        return new Outcome(1, "", "cluster: " + message + "\n");
+    }
+
+    private static Outcome usageError(String message) {
+        return new Outcome(2, "", "cluster: " + message + "; scripts/cluster help says more\n");
+    }
+
+    private Outcome run(String... args) throws InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Terminal terminal = new Terminal(
+                "cluster",
+                new ByteArrayInputStream(input.getBytes(UTF_8)),
+                false,
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8));
+        Installation installation = new Installation(root, root.resolve("daemon.jar"), List.of());
+        int status = new ClusterMain(installation, new Environment(environment), terminal).run(List.of(args));
+        return new Outcome(status, out.toString(UTF_8), err.toString(UTF_8));
+    }
+}
