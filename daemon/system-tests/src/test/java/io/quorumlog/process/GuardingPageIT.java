@@ -45,7 +45,12 @@ final class GuardingPageIT {
         final String output = paste(block("On this machine"));
 
         assertTrue(output.contains(" leads. Clients connect to:\n"), output);
-        assertTrue(output.endsWith("\n2\nPONG\nERR this port speaks TLS only\n\n"), output);
+        final Matcher end = Pattern.compile("\n([0-9]+)\nPONG\nERR this port speaks TLS only\n\n\\z")
+                .matcher(output);
+        assertTrue(end.find(), output);
+        // Each election takes an index, and a busy machine may need two.
+        final String entry = paste("redis-cli -p 6500" + AS_CLIENT + "READ 0 BLOCK 5000");
+        assertTrue(entry.startsWith(end.group(1) + "\n") && entry.endsWith("\nhello\n"), entry);
     }
 
     @Test
