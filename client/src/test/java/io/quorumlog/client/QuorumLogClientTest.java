@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -348,6 +349,7 @@ class QuorumLogClientTest {
     }
 
     @Test
+    @Tag("slow")
     void appendsBehindASilentOneGoToTheNewLeader() throws Exception {
         b.follows(a);
         QuorumLogClient client = client(Duration.ofSeconds(5), a.address(), b.address());
@@ -515,6 +517,7 @@ class QuorumLogClientTest {
     }
 
     @Test
+    @Tag("slow")
     void appendSubmittedWhileTheClientClosesIsCompleted() throws Exception {
         b.leads();
         for (int i = 0; i < 200; i++) {

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
@@ -423,6 +424,7 @@ class ClientConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void longTextsOfManyClientsThatDoNotReadTakeBoundedMemoryAndWhoReadsIsServed() throws Exception {
         final List<Socket> sockets = new ArrayList<>();
         final List<Thread> senders = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * leads soon, and goes on leading. Without random delays this found members that met in each election, and each left it
  * to another.
  */
+@Tag("slow")
 class PartlyConnectedTest {
     private static final int SEEDS = 3000;
     private static final int ONE_WAY_SEEDS = 200;

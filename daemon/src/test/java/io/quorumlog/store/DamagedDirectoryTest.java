@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,6 +104,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void fileCutAnywhereInItsTailLeavesAPrefix() throws IOException {
         for (long cut = length - 1; cut > length - PAGE_BYTES; cut -= 101) {
             final long at = cut;

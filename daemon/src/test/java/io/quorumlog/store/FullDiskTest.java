@@ -26,6 +26,7 @@ import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void fullDiskIsToldWhileThereIsRoomToStopAndNothingIsLost() throws Exception {
         final long entries;
         try (StoreFixture fixture = new StoreFixture(directory).open()) {

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class LogDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void copyOfARunningLogOpensWithAllItsRecords(@TempDir final Path copies) throws IOException {
         try (StoreFixture fixture = new StoreFixture(directory).open()) {
             for (int index = 1; index <= 16; index++) {

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class OpenedLogTest {
 
     /** As in page-cache mode, whose nodes may be killed. */
     @Test
+    @Tag("slow")
     void whatMayNotHaveBeenFlushedIsFlushedByAStart() throws IOException, InterruptedException {
         PageCache.assumeVisible(directory);
         final int files;

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -196,6 +197,7 @@ class ZeroedSpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void entriesAreThereThatWereAppendedAndRolledWhileTheFlushThreadZeroed() throws IOException {
         assumeExt4();
         final int payload = 3000;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -60,6 +61,7 @@ final class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aTransferToADeadMemberFailsAndTheLeaderStays() {
         final int leader = cluster.startAll();
         final int target = cluster.follower(leader);
@@ -92,6 +94,7 @@ final class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aWipedFollowerCatchesUpOnAnIdleCluster() {
         final int leader = cluster.startAll();
         final int follower = cluster.follower(leader);
@@ -108,6 +111,7 @@ final class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatWakesAnswersNothingStale() {
         final int leader = cluster.startAll();
         try (RespClient client = cluster.client(leader)) {
@@ -128,6 +132,7 @@ final class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void anUncommittedTailOfAPausedLeaderIsReplaced() {
         final int leader = cluster.startAll();
         cluster.append("before");

@@ -239,6 +239,7 @@ final class UpgradeIT {
 
     @ParameterizedTest
     @MethodSource("released")
+    @Tag("slow")
     void scriptsTakeWhatTheReleasedOnesTook(final Version released) {
         for (final String script : List.of("node", "client", "cluster")) {
             final Set<String> missing = flagsAndCommands(released, script);

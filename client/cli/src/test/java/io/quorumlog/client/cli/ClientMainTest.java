@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -456,6 +457,7 @@ class ClientMainTest {
 
     /** Bytes come for ever, and are of no use. */
     @Test
+    @Tag("slow")
     void answerThatIsNoneEndsACommandInTime() {
         node.script((words, session) -> {
             if (words.get(0).equals("nosuch")) {

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runnable jar among pipes, locales and terminals, each with a bound. */
 @Timeout(60)
+@Tag("slow")
 class ClientProcessIT {
     private static final Path JAR = Path.of(System.getProperty("quorumlog.client.jar"));
     private static final long BOUND_S = 20;

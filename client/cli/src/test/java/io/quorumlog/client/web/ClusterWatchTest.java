@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,6 +42,7 @@ class ClusterWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void questionsGoOnWhenTheLastPageWasClosed() {
         AtomicInteger questions = new AtomicInteger();
         node.script((words, session) -> {

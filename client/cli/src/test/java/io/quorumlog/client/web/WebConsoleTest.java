@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -472,6 +473,7 @@ class WebConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void pageThatDoesNotReadHoldsUpNobody() throws IOException {
         try (Socket lazy = browser().open("GET", "/events", "");
                 Browser.Stream stream = browser().events()) {
