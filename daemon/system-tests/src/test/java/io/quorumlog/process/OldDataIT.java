@@ -15,6 +15,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,11 +29,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class OldDataIT {
     private static final String PROMPT = "$ scripts/node ";
+    private static final Pattern TRIMMED = Pattern.compile("quorumlog: entries below ([0-9]+) are trimmed");
     /** A start reads no more of a log that is sound. */
     private static final int FILES_READ = 5;
 
     /** What was asked of the released program, and its answer. */
-    private record Answer(List<String> question, List<String> lines) {}
+    private record Answer(List<String> question, List<String> lines) {
+        boolean says(final String text) {
+            return lines.stream().anyMatch(line -> line.contains(text));
+        }
+    }
 
     static Stream<Path> archives() {
         return Version.released().stream().flatMap(version -> version.data().stream());
@@ -53,6 +60,7 @@ final class OldDataIT {
                         () -> String.join(" ", answer.question));
             }
 
+            trustCopiesIfEntriesWereLost(cluster, answers);
             cluster.startAll();
             final long files = answers.get(0).lines.stream()
                     .filter(line -> line.startsWith("file "))
@@ -70,6 +78,26 @@ final class OldDataIT {
         } finally {
             cluster.close();
         }
+    }
+
+    /** Copies need all votes, and a member that lost entries gives none, so an operator must vouch for the others. */
+    private static void trustCopiesIfEntriesWereLost(final ProcessCluster cluster, final List<Answer> answers) {
+        if (answers.stream().anyMatch(answer -> answer.says("yes, it lost entries"))) {
+            answers.stream()
+                    .filter(answer -> answer.says("yes, it is a copy"))
+                    .forEach(answer -> ask(cluster, List.of("--trust-copy", "--data-dir", answer.question.get(2))));
+        }
+    }
+
+    /** A dump also shows trimmed entries that are still in the files. */
+    private static long trimmedBefore(final List<Answer> answers) {
+        return answers.stream()
+                .flatMap(answer -> answer.lines.stream())
+                .map(TRIMMED::matcher)
+                .filter(Matcher::matches)
+                .mapToLong(line -> Long.parseLong(line.group(1)))
+                .max()
+                .orElse(1);
     }
 
     /** Another thread writes standard error, so the position of its lines among the others varies. */
@@ -113,6 +141,7 @@ final class OldDataIT {
                 .forEach(line -> holders.merge(line.split(" ")[0], 1, Integer::sum));
         return holders.keySet().stream()
                 .filter(entry -> holders.get(entry) > size / 2)
+                .filter(entry -> Long.parseLong(entry.split("@")[0]) >= trimmedBefore(answers))
                 .toList();
     }
 }
