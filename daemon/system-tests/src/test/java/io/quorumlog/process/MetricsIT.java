@@ -211,8 +211,8 @@ final class MetricsIT {
     /** An alert is silent in health, and so is one that asks for what no node has: so each comparison is to say no. */
     private static void assertAlertsAreAnswered(final PrometheusServer prometheus) throws IOException {
         Monitoring.alerts().forEach((name, expression) -> {
-            // The right side of "unless" would hide the left side's answer, so each must answer by itself.
-            for (final String side : expression.split(" unless ", -1)) {
+            // A metric after "unless" would hide the answer before it, so each side must answer by itself.
+            for (final String side : expression.split(" unless (?=quorumlog_)", -1)) {
                 final String asked = side.replaceAll("([<>]=?|==) (?=[0-9])", "$1 bool ");
                 assertTrue(!prometheus.query(asked).isEmpty(), name + ": no answer to " + asked);
             }
