@@ -106,6 +106,25 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <excludedGroups>timing,${excludedGroups}</excludedGroups>
+        </configuration>
+        <executions>
+          <!-- Tests that bound a latency must not share the processors with other tests. -->
+          <execution>
+            <id>timing</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>timing</groups>
+              <excludedGroups combine.self="override">${excludedGroups}</excludedGroups>
+              <forkCount>1</forkCount>
+              <summaryFile>${project.build.directory}/failsafe-reports/timing-summary.xml</summaryFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The libraries of the released programs in src/test/resources/old. -->
       <plugin>

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Hundreds of clients that send all they can and read nothing, or wait for ever: the node lives, and serves the others. */
 @Tag("faults")
+@Tag("timing")
 final class HostileClientsIT {
     private static final int MEBIBYTE = 1024 * 1024;
     private static final int ECHOING = 300;
