@@ -1,5 +1,5 @@
 # Alerts for Prometheus. They take all jobs whose names begin with quorumlog, each for a cluster of its own.
-# docs/monitoring.md says what to do about each; `promtool test rules alerts-test.yml` tries them.
+# docs/operate/monitoring.md says what to do about each; `promtool test rules alerts-test.yml` tries them.
 groups:
   - name: quorumlog
     rules:

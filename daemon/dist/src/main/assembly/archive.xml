@@ -66,9 +66,7 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>SECURITY.md</include>
-        <include>docs/*.md</include>
-        <include>docs/kubernetes/*</include>
-        <include>docs/monitoring/*</include>
+        <include>docs/**</include>
       </includes>
     </fileSet>
     <fileSet>

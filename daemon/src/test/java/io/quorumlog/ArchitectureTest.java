@@ -15,7 +15,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.quorumlog.codec.command.Command;
 import java.util.concurrent.TimeUnit;
 
-/** Which package may import which: the arrows of {@code docs/architecture.md}. */
+/** Which package may import which: the arrows of {@code docs/internals/architecture.md}. */
 @AnalyzeClasses(packages = "io.quorumlog", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
     private static final String[] SANS_IO = {

@@ -22,7 +22,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * The node's working thread. It does all work on sockets, timers, sessions and the replica, every append, and every
- * read of the log but for the verification of old files. {@link #doCycle} is one turn; {@code docs/architecture.md}
+ * read of the log but for the verification of old files. {@link #doCycle} is one turn; {@code docs/internals/architecture.md}
  * describes it.
  *
  * <p>An I/O or protocol error of a connection closes that connection. Anything else that is thrown leaves

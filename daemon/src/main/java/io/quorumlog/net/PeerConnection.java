@@ -19,7 +19,7 @@ import javax.net.ssl.SSLException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One connection to another member, from its first byte to its last. {@code docs/member-links.md} has the steps of the
+ * One connection to another member, from its first byte to its last. {@code docs/internals/peer-connections.md} has the steps of the
  * greeting. Both ends count the connection as up only after the last step. So one that was dialed by mistake (a wrong
  * address, or a peer that was paused and finds old connections in its queue) never replaces one that works.
  *

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link to one other member: at most one connection at a time. {@code docs/member-links.md} says which member dials,
+ * The link to one other member: at most one connection at a time. {@code docs/internals/peer-connections.md} says which member dials,
  * and when. If the accepting side still has an older connection of the same process, the newest replaces it, because
  * the dialer knows better whether the old one works. Another process is refused ({@link Greeting#isDouble}).
  *

@@ -3,7 +3,7 @@ package io.quorumlog.raft;
 /**
  * How far a leader is with ending one follower's blankness. A blank follower may have forgotten votes, acknowledged
  * entries and terms. It is counted again once its blankness ends, so all of that must have become harmless by then.
- * {@code docs/blank-members.md} has the steps, and the reason for each.
+ * {@code docs/internals/blank-members.md} has the steps, and the reason for each.
  *
  * <p>One object a follower. It begins anew with each connection, because the follower may have a new disk.
  */

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * What a blank member asks before it votes for a candidate that has a log, and what the others answer. It may have
  * forgotten a vote, a later term, or acknowledged entries that the candidate lacks. Whatever it promised, it promised
  * to one of the other members, or together with one. So it asks all of them, and votes only if all agree.
- * {@code docs/blank-members.md} has the steps.
+ * {@code docs/internals/blank-members.md} has the steps.
  *
  * <p>A refusal or a missing answer ends the inquiry for this term. The candidate then waits for its time to run out,
  * and a member with a better log can come first meanwhile.

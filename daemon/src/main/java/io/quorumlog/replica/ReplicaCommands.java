@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 
 /** The node as the clients' sessions see it. */
 final class ReplicaCommands implements ReplicatedLog {
-    /** Election timeouts after which an append whose fate is open is given up ({@code docs/protocol.md}, UNCERTAIN). */
+    /** Election timeouts after which an append whose fate is open is given up ({@code docs/reference/protocol.md}, UNCERTAIN). */
     private static final int UNCERTAIN_TIMEOUTS = 3;
 
     private final ReplicaConfig config;

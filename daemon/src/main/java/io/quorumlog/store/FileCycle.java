@@ -14,7 +14,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  * says which cycle it is. Chronicle makes file names from dates only, so in the names a cycle is a second, counted from
  * the beginning of 1970. The {@code R} distinguishes our pattern from those that Chronicle knows.
  *
- * <p>Public for those who read a copy of the files with Chronicle Queue itself: {@code docs/chronicle-queue.md} shows
+ * <p>Public for those who read a copy of the files with Chronicle Queue itself: {@code docs/develop/chronicle-queue.md} shows
  * how. Chronicle can't guess the cycle.
  */
 public final class FileCycle implements RollCycle {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 
 /**
- * Makes records durable, on a thread of its own beside the loop. See {@code docs/durability.md}.
+ * Makes records durable, on a thread of its own beside the loop. See {@code docs/internals/durability.md}.
  *
  * <p>A flush covers the records up to the number that the loop has asked for. This number is read before the write
  * begins, because only records appended by then are surely covered. Records appended meanwhile wait for the next flush,

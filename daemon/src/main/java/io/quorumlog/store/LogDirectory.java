@@ -39,7 +39,7 @@ import org.agrona.CloseHelper;
  *       trimmed are deleted, and the stream is opened.
  * </ol>
  *
- * <p>{@code docs/durability.md} tells which files a start reads. A {@link Scrub} reads the others later.
+ * <p>{@code docs/internals/durability.md} tells which files a start reads. A {@link Scrub} reads the others later.
  *
  * <p>Chronicle can't cut a file, and damage in its store header makes it lose records or hang. So we cut the file
  * itself, and always write a fresh store header over the old one. Its bytes are the same for every file

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reserves disk space ahead of the log's end, so that the loop need not wait for the disk: see
- * {@code docs/durability.md}. Nothing is written where no space was reserved with fallocate before. Otherwise a record
+ * {@code docs/internals/durability.md}. Nothing is written where no space was reserved with fallocate before. Otherwise a record
  * might find no room, and a store by Chronicle to a mapped page without room on the disk would kill the process with a
  * signal.
  *

@@ -15,7 +15,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Writes zeros ahead of the log's end, into the reserved part of the current file, to make flushes cheaper: see
- * {@code docs/durability.md}. PostgreSQL fills its log's segments for the same reason ({@code wal_init_zero}). The
+ * {@code docs/internals/durability.md}. PostgreSQL fills its log's segments for the same reason ({@code wal_init_zero}). The
  * zeros go past the page cache, which they would only fill.
  *
  * <p>The disk has to write each byte twice. So this is done only on ext4 and XFS, with which it was measured, and not

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The command table agrees with {@code docs/protocol.md}. */
+/** The command table agrees with {@code docs/reference/protocol.md}. */
 final class CommandTableTest {
     private static final Pattern COMMAND = Pattern.compile("`([A-Z]+)[ `]");
 
-    private final String page = Files.readString(Path.of("../docs/protocol.md"));
+    private final String page = Files.readString(Path.of("../docs/reference/protocol.md"));
 
     CommandTableTest() throws IOException {}
 

@@ -137,12 +137,12 @@ final class ArchiveIT {
     @Test
     void operatorsFindWhatTheirPagesSpeakOf() {
         for (final String file : List.of(
-                "docs/monitoring.md",
+                "docs/operate/monitoring.md",
                 "monitoring/alerts.yml",
                 "monitoring/dashboard.json",
-                "docs/guarding.md",
+                "docs/operate/security.md",
                 "SECURITY.md",
-                "docs/kubernetes.md",
+                "docs/operate/kubernetes.md",
                 "docs/kubernetes/quorumlog.yaml")) {
             assertTrue(Files.isReadable(home.resolve(file)), file);
         }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * committed at one index.
  */
 final class CopiesModel {
-    /** What {@code docs/blank-members.md} demands of a member that runs on an older copy. */
+    /** What {@code docs/internals/blank-members.md} demands of a member that runs on an older copy. */
     enum Rule {
         /** It is blank: it counts for nothing until a leader has brought it up to date. */
         COPY_IS_BLANK,

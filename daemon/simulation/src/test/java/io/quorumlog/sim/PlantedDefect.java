@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The mistakes by which the simulation is tested: each is put in at a seam between the product and its world, and must
  * be found by a rule that it breaks, or by a check of the product's own. With the numbers of the rows of
- * {@code docs/mistakes.md} that they are in, where they are.
+ * {@code docs/internals/raft-bugs.md} that they are in, where they are.
  */
 enum PlantedDefect implements KnownMistake {
     FLUSHER_THAT_REPORTS_TOO_EARLY(
@@ -431,7 +431,7 @@ enum PlantedDefect implements KnownMistake {
     private final Supplier<Defect> defect;
 
     /**
-     * @param rows of {@code docs/mistakes.md}; empty if it is in none
+     * @param rows of {@code docs/internals/raft-bugs.md}; empty if it is in none
      * @param seeds among the first so many is one that finds it
      * @param rules what may find it
      */

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The programs on {@code docs/languages.md}, and the one in README, as a reader copies them, but for the nodes' ports. */
+/** The programs on {@code docs/develop/languages.md}, and the one in README, as a reader copies them, but for the nodes' ports. */
 final class LanguagesPage {
     private static final int FIRST_PORT = 6500;
 
@@ -27,7 +27,7 @@ final class LanguagesPage {
     /** The programs below a heading, in their order. */
     static List<String> programs(final String heading, final ProcessCluster cluster) {
         final Matcher section = match(
-                Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"), text("docs/languages.md"));
+                Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"), text("docs/develop/languages.md"));
         final List<String> programs = Pattern.compile("(?ms)^```\\w+\n(.*?)^```$")
                 .matcher(section.group())
                 .results()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The program on {@code docs/chronicle-queue.md}, run by the command below it, on a copy of a log. */
+/** The program on {@code docs/develop/chronicle-queue.md}, run by the command below it, on a copy of a log. */
 @Tag("slow")
 final class ChronicleQueueIT {
     @RegisterExtension
@@ -43,7 +43,7 @@ final class ChronicleQueueIT {
 
     private static String block(final String language) {
         final Matcher block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
-                .matcher(read(Version.ROOT.resolve("docs/chronicle-queue.md")));
+                .matcher(read(Version.ROOT.resolve("docs/develop/chronicle-queue.md")));
         if (!block.find()) {
             throw new AssertionError("no " + language + " on the page");
         }

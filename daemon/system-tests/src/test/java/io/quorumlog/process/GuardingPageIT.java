@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands on {@code docs/guarding.md}, pasted into a shell in a clone. Only ports differ. */
+/** The commands on {@code docs/operate/security.md}, pasted into a shell in a clone. Only ports differ. */
 @Tag("slow")
 @Timeout(300)
 final class GuardingPageIT {
@@ -81,7 +81,7 @@ final class GuardingPageIT {
 
     /** The last block below a heading. */
     private static String block(final String heading) throws IOException {
-        final String page = Files.readString(Version.ROOT.resolve("docs/guarding.md"));
+        final String page = Files.readString(Version.ROOT.resolve("docs/operate/security.md"));
         final Matcher section =
                 Pattern.compile("(?ms)^## " + heading + "\n(.*?)(?=^## |\\z)").matcher(page);
         assertTrue(section.find(), heading);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The HAProxy configuration of {@code docs/load-balancer.md}, in front of nodes that advertise other ports than they listen on. */
+/** The HAProxy configuration of {@code docs/operate/load-balancer.md}, in front of nodes that advertise other ports than they listen on. */
 @Tag("slow")
 final class LoadBalancerIT {
     private static final int FIRST_ADVERTISED_PORT = 16500;
@@ -108,7 +108,7 @@ final class LoadBalancerIT {
     }
 
     private Path configuration() throws IOException {
-        String text = Files.readString(Version.ROOT.resolve("docs/load-balancer.md"))
+        String text = Files.readString(Version.ROOT.resolve("docs/operate/load-balancer.md"))
                 .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1")
                 .replace(":6379", ":" + proxyPort);
         for (int id = 1; id <= cluster.size(); id++) {

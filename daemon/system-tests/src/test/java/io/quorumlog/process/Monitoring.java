@@ -66,7 +66,7 @@ final class Monitoring {
     /** The metrics that their page explains. */
     static Set<String> explained() throws IOException {
         final Set<String> names = new TreeSet<>();
-        METRIC.matcher(Files.readString(DOCS.resolve("metrics.md")))
+        METRIC.matcher(Files.readString(DOCS.resolve("reference/metrics.md")))
                 .results()
                 .map((final MatchResult metric) -> metric.group(1))
                 .forEach(names::add);
@@ -75,7 +75,7 @@ final class Monitoring {
 
     /** The configuration of Prometheus on the page about monitoring, which takes {@code alerts.yml} from beside itself. */
     static String configuration() throws IOException {
-        final Matcher configuration = CONFIGURATION.matcher(Files.readString(DOCS.resolve("monitoring.md")));
+        final Matcher configuration = CONFIGURATION.matcher(Files.readString(DOCS.resolve("operate/monitoring.md")));
         if (!configuration.find()) {
             throw new IllegalStateException("the page has no configuration");
         }

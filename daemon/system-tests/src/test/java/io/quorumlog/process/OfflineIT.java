@@ -136,7 +136,7 @@ final class OfflineIT {
         final byte[] bytes = Files.readAllBytes(file);
         bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("second")] ^= 1;
         Files.write(file, bytes);
-        final String page = Files.readString(Version.ROOT.resolve("docs/recovery.md"));
+        final String page = Files.readString(Version.ROOT.resolve("docs/operate/recovery.md"));
         final String shown = page.lines()
                 .filter(line -> line.startsWith("scripts/node --dump 1 9"))
                 .findFirst()

@@ -23,7 +23,7 @@ final class FaultInjector {
     private static final long TICK_MS = 20;
     /** When a fault found nobody whom it could strike. */
     private static final long RETRY_NS = 50_000_000;
-    /** {@code docs/operating.md} promises 5 s; the rest is for a machine on which all wait for a core. */
+    /** {@code docs/operate/running.md} promises 5 s; the rest is for a machine on which all wait for a core. */
     private static final long STOP_LIMIT_NS = 10_000_000_000L;
 
     private static final int MOST_RESTARTS = 5;
