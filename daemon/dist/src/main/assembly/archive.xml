@@ -55,6 +55,7 @@
       <directory>${project.basedir}/src/main</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
+        <include>README.md</include>
         <include>conf/*</include>
         <include>systemd/*</include>
       </includes>
@@ -64,7 +65,6 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
         <include>SECURITY.md</include>
         <include>docs/**</include>
       </includes>

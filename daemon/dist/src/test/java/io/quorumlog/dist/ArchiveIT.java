@@ -2,6 +2,7 @@ package io.quorumlog.dist;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive, unpacked elsewhere and used as its pages say, by somebody who is not root. */
 @Timeout(120)
@@ -40,6 +42,9 @@ final class ArchiveIT {
     private static final String VERSION = System.getProperty("quorumlog.version");
     /** Where the unit takes the archive to be. */
     private static final String INSTALLED = "/opt/quorumlog";
+
+    /** A Markdown link that has no URL scheme. Group 1 is its path, without the anchor. */
+    private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)#\\s]+)[^)\\s]*\\)");
 
     @TempDir
     Path directory;
@@ -146,6 +151,32 @@ final class ArchiveIT {
                 "docs/kubernetes/quorumlog.yaml")) {
             assertTrue(Files.isReadable(home.resolve(file)), file);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "SECURITY.md"})
+    void relativeLinksResolveInsideTheArchive(final String page) throws IOException {
+        final Matcher link = RELATIVE_LINK.matcher(Files.readString(home.resolve(page)));
+        final List<String> broken = new ArrayList<>();
+        boolean hasLinks = false;
+        while (link.find()) {
+            hasLinks = true;
+            final Path target = home.resolve(link.group(1)).normalize();
+            if (!target.startsWith(home) || !Files.exists(target)) {
+                broken.add(link.group(1));
+            }
+        }
+
+        assertTrue(hasLinks, page + " has no relative links");
+        assertEquals(List.of(), broken, page);
+    }
+
+    @Test
+    void readmeIsWrittenForTheArchive() throws IOException {
+        final String readme = Files.readString(home.resolve("README.md"));
+
+        assertTrue(readme.contains("bin/quorumlog-node"), readme);
+        assertFalse(readme.contains("mvn "), readme);
     }
 
     @Test
