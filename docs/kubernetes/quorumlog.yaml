@@ -1,5 +1,5 @@
-# Three members, each on a machine and a disk of its own. The page "Kubernetes" beside this directory explains it.
-# To be chosen by you: the image's name, the size of the disks.
+# Three members, each on its own machine and volume. See docs/operate/kubernetes.md.
+# Before you apply this file, set the image name and the volume size, and decide on retention.
 apiVersion: v1
 kind: Service
 metadata:
@@ -20,7 +20,7 @@ spec:
     - name: http
       port: 7500
 ---
-# Machines are drained one after the other: the next member goes when the last one is ready again.
+# A drain evicts one member at a time, and waits until the previous one is ready again.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -41,12 +41,12 @@ metadata:
     app.kubernetes.io/name: quorumlog
 spec:
   serviceName: quorumlog
-  # Fixed, as the member list below is.
+  # Do not scale: this must match the member list below.
   replicas: 3
-  # Ids of members begin with 1.
+  # Member IDs start at 1.
   ordinals:
     start: 1
-  # One member alone is never ready, and the next one would wait for that.
+  # A lone member never becomes ready, so an ordered start would never reach the second pod.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -68,7 +68,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Names that hold in every namespace: clients are told them, too.
+            # These names are advertised to clients, so they must resolve from every namespace.
             - name: QUORUMLOG_CLUSTER
               value: "\
                 1=quorumlog-1.quorumlog.$(POD_NAMESPACE).svc:5500:6500,\
@@ -81,14 +81,14 @@ spec:
               containerPort: 6500
             - name: http
               containerPort: 7500
-          # The node itself answers within two seconds.
+          # The node answers within two seconds.
           readinessProbe:
             httpGet:
               path: /health/ready
               port: http
             periodSeconds: 5
             timeoutSeconds: 3
-          # Only for a node that hangs for a minute: a restart mends neither a disk nor a lost majority.
+          # Restarts only a node that hangs for a minute. A restart fixes neither a disk nor a lost majority.
           livenessProbe:
             httpGet:
               path: /health/live
@@ -101,7 +101,7 @@ spec:
               cpu: 500m
               memory: 1Gi
             limits:
-              # A node takes 256 MiB. The rest caches the newest part of the log.
+              # A node needs 256 MiB. The rest is page cache for the newest part of the log.
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
@@ -113,7 +113,7 @@ spec:
               mountPath: /data
       securityContext:
         runAsNonRoot: true
-        # The image's own user.
+        # The user defined in the image.
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
@@ -128,7 +128,7 @@ spec:
                 matchLabels:
                   app.kubernetes.io/name: quorumlog
       automountServiceAccountToken: false
-      # Else the addresses of services whose names begin with quorumlog would look like settings.
+      # Otherwise services named quorumlog* would add environment variables that look like settings.
       enableServiceLinks: false
   volumeClaimTemplates:
     - metadata:

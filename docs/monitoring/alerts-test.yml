@@ -5,7 +5,7 @@ rule_files:
 evaluation_interval: 15s
 
 tests:
-  - name: The leader dies, another member leads at once
+  - name: The leader dies and another member takes over immediately
     interval: 15s
     input_series:
       - series: up{job="quorumlog", instance="node1:7500"}
@@ -14,7 +14,7 @@ tests:
         values: "1x47"
       - series: up{job="quorumlog", instance="node3:7500"}
         values: "1x47"
-      # Node 2 is asked just before it is elected, and again 15 s later.
+      # Node 2 is scraped just before it is elected, and again 15 s later.
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
         values: "1x7 stale"
       - series: quorumlog_role{job="quorumlog", instance="node2:7500", role="leader"}
@@ -58,7 +58,7 @@ tests:
               job: quorumlog
               instance: node1:7500
             exp_annotations:
-              summary: node1:7500 does not answer
+              summary: node1:7500 is not responding
       - eval_time: 5m
         alertname: QuorumlogNoFailureLeft
       - eval_time: 8m
@@ -69,11 +69,11 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: quorumlog stops when one more member fails
+              summary: quorumlog will stop accepting appends if one more member fails
       - eval_time: 8m
         alertname: QuorumlogManyElections
 
-  - name: No member can be asked
+  - name: No node can be scraped
     interval: 15s
     input_series:
       - series: up{job="quorumlog-eu", instance="node1:7500"}
@@ -94,9 +94,9 @@ tests:
               severity: critical
               job: quorumlog-eu
             exp_annotations:
-              summary: "quorumlog-eu has no leader: nothing can be appended"
+              summary: "quorumlog-eu has no leader and cannot accept appends"
 
-  - name: Members that run, but lead nowhere
+  - name: Nodes are running but there is no leader
     interval: 15s
     input_series:
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
@@ -113,7 +113,7 @@ tests:
               severity: critical
               job: quorumlog
             exp_annotations:
-              summary: "quorumlog has no leader: nothing can be appended"
+              summary: "quorumlog has no leader and cannot accept appends"
       - eval_time: 10m
         alertname: QuorumlogManyElections
         exp_alerts:
@@ -132,9 +132,9 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: node2:7500 has stood still for 1m 15s
+              summary: node2:7500 has been stalled for 1m 15s
 
-  - name: One of three is blank, and all are connected
+  - name: One of three members is blank and all are connected
     interval: 1m
     input_series:
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
@@ -160,11 +160,11 @@ tests:
               job: quorumlog
               instance: node1:7500
             exp_annotations:
-              summary: quorumlog stops when one more member fails
+              summary: quorumlog will stop accepting appends if one more member fails
       - eval_time: 20m
         alertname: QuorumlogNoFailureLeft
 
-  - name: A cluster of one has no failure to lose
+  - name: A single-member cluster raises no fault tolerance alert
     interval: 1m
     input_series:
       - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
@@ -179,10 +179,10 @@ tests:
       - eval_time: 10m
         alertname: QuorumlogNoFailureLeft
 
-  - name: Disks
+  - name: Disks and certificates
     interval: 1m
     input_series:
-      # Node 1 flushes within 50 ms. On node 2 one in twenty takes longer than 200 ms.
+      # Node 1 flushes within 50 ms. On node 2, one flush in twenty takes longer than 200 ms.
       - series: quorumlog_flush_duration_seconds_bucket{job="quorumlog", instance="node1:7500", le="0.05"}
         values: "0+100x60"
       - series: quorumlog_flush_duration_seconds_bucket{job="quorumlog", instance="node1:7500", le="+Inf"}
@@ -193,7 +193,7 @@ tests:
         values: "0+100x60"
       - series: quorumlog_flush_duration_seconds_bucket{job="quorumlog", instance="node2:7500", le="+Inf"}
         values: "0+100x60"
-      # Node 1 has room for days, node 2 for three hours, node 3 for nothing.
+      # Node 1 has room for days, node 2 for three hours, and node 3 is nearly full.
       - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node1:7500"}
         values: "100000000000-10000000x60"
       - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node2:7500"}
@@ -204,7 +204,7 @@ tests:
         values: "0x60"
       - series: quorumlog_damaged_files{job="quorumlog", instance="node2:7500"}
         values: "0x30 2x29"
-      # Node 1's certificate is good for a hundred days, node 2's for ten.
+      # Node 1's certificate is valid for a hundred days, node 2's for ten.
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node1:7500"}
         values: "8640000x60"
       - series: quorumlog_tls_certificate_expiry_timestamp_seconds{job="quorumlog", instance="node2:7500"}
@@ -242,7 +242,7 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: One in a hundred flushes takes 440ms on node2:7500
+              summary: The p99 flush latency is 440ms on node2:7500
       - eval_time: 30m
         alertname: QuorumlogDiskFillsUp
         exp_alerts:
@@ -251,13 +251,13 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: The disk of node2:7500 is full, or will be within four hours; the node then stops
+              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops the node
           - exp_labels:
               severity: critical
               job: quorumlog
               instance: node3:7500
             exp_annotations:
-              summary: The disk of node3:7500 is full, or will be within four hours; the node then stops
+              summary: The disk of node3:7500 is nearly full or will fill within four hours; a full disk stops the node
       - eval_time: 30m
         alertname: QuorumlogDamage
       - eval_time: 31m
@@ -270,12 +270,12 @@ tests:
             exp_annotations:
               summary: node2:7500 has 2 damaged files
 
-  - name: A follower that does not keep up, and one that is away
+  - name: One follower lags and another is disconnected
     interval: 1m
     input_series:
       - series: quorumlog_commit_index{job="quorumlog", instance="node1:7500"}
         values: "1000000+1000000x20"
-      # Asked 15 s earlier, it is behind by a quarter of a million, and yet up to date.
+      # Node 2 is up to date, but appears 250,000 entries behind because it was scraped 15 s earlier.
       - series: quorumlog_commit_index{job="quorumlog", instance="node2:7500"}
         values: "750000+1000000x20"
       - series: quorumlog_peer_match_index{job="quorumlog", instance="node1:7500", peer="2"}
@@ -300,7 +300,7 @@ tests:
               instance: node1:7500
               peer: "3"
             exp_annotations:
-              summary: Member 3 of quorumlog lacks 500k entries
+              summary: Member 3 of quorumlog is 500k entries behind
 
   - name: All targets of one cluster vanish from service discovery
     interval: 15s
@@ -319,7 +319,7 @@ tests:
               severity: critical
               job: quorumlog
             exp_annotations:
-              summary: Prometheus finds no member of quorumlog
+              summary: Prometheus finds no members of quorumlog
 
   - name: Service discovery has never found a target
     interval: 15s
@@ -333,9 +333,9 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: Prometheus finds no member of any quorumlog cluster
+              summary: Prometheus finds no members of any quorumlog cluster
 
-  - name: retain-free-bytes keeps up on one disk, and does not on another
+  - name: retain-free-bytes keeps up on one disk but not on another
     interval: 1m
     input_series:
       - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node1:7500"}
@@ -355,4 +355,4 @@ tests:
               job: quorumlog
               instance: node2:7500
             exp_annotations:
-              summary: The disk of node2:7500 is full, or will be within four hours; the node then stops
+              summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops the node

@@ -1,11 +1,11 @@
-# Alerts for Prometheus. They take all jobs whose names begin with quorumlog, each for a cluster of its own.
-# docs/operate/monitoring.md says what to do about each; `promtool test rules alerts-test.yml` tries them.
+# Prometheus alert rules. Each job whose name starts with quorumlog is treated as a separate cluster.
+# docs/operate/monitoring.md says how to respond to each alert. Test them with `promtool test rules alerts-test.yml`.
 groups:
   - name: quorumlog
     rules:
       - alert: QuorumlogNoLeader
-        # The second part is for the day on which no member can be asked. The wait is longer than a failover looks from here:
-        # the old leader is gone at one scrape, the new one is seen at the next.
+        # The second operand covers the case where no node can be scraped. The delay outlasts a failover as Prometheus
+        # sees it: the old leader is gone at one scrape, and the new one appears at the next.
         expr: |
           (
               sum by (job) (quorumlog_role{role="leader"})
@@ -16,11 +16,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} has no leader: nothing can be appended"
+          summary: "{{ $labels.job }} has no leader and cannot accept appends"
 
       - alert: QuorumlogNoTargets
         # Service discovery drops targets whose names vanish, and with them the series that all other alerts need.
-        # The first part names a job that was there within a day; the second fires for as long as there is none at all.
+        # The first part names a job that existed within the last day. The second fires while there is no job at all.
         expr: |
           (
               count by (job) (up{job=~"quorumlog.*"})
@@ -33,7 +33,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Prometheus finds no member of {{ or $labels.job \"any quorumlog cluster\" }}"
+          summary: "Prometheus finds no members of {{ or $labels.job \"any quorumlog cluster\" }}"
 
       - alert: QuorumlogMemberDown
         expr: up{job=~"quorumlog.*"} == 0
@@ -41,7 +41,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is not responding"
 
       - alert: QuorumlogMemberHangs
         expr: quorumlog_loop_stalled_seconds > 10
@@ -49,10 +49,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has stood still for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}"
 
       - alert: QuorumlogNoFailureLeft
-        # As the leader sees it. A blank member counts as failed until it has its entries back.
+        # This is the leader's view. A blank member counts as failed until it has caught up.
         expr: |
           (
               quorumlog_members_connected
@@ -65,7 +65,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} stops when one more member fails"
+          summary: "{{ $labels.job }} will stop accepting appends if one more member fails"
 
       - alert: QuorumlogManyElections
         expr: sum by (job) (increase(quorumlog_elections_total[10m])) > 3
@@ -80,10 +80,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "One in a hundred flushes takes {{ $value | humanizeDuration }} on {{ $labels.instance }}"
+          summary: "The p99 flush latency is {{ $value | humanizeDuration }} on {{ $labels.instance }}"
 
       - alert: QuorumlogDiskFillsUp
-        # A disk that retain-free-bytes manages hovers around that value. It alerts when it falls below half of it.
+        # With retain-free-bytes, free space hovers around that value, so the alert fires only below half of it.
         expr: |
           (
               quorumlog_disk_free_bytes < 2e9
@@ -95,10 +95,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full, or will be within four hours; the node then stops"
+          summary: "The disk of {{ $labels.instance }} is nearly full or will fill within four hours; a full disk stops the node"
 
       - alert: QuorumlogMemberBehind
-        # Both indexes are the leader's, of one moment. Two members are asked seconds apart, in which much is appended.
+        # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.
         expr: |
           (
               quorumlog_commit_index
@@ -109,7 +109,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Member {{ $labels.peer }} of {{ $labels.job }} lacks {{ $value | humanize }} entries"
+          summary: "Member {{ $labels.peer }} of {{ $labels.job }} is {{ $value | humanize }} entries behind"
 
       - alert: QuorumlogDamage
         expr: quorumlog_damaged_files > 0
@@ -119,7 +119,7 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} damaged files"
 
       - alert: QuorumlogCertificateExpires
-        # The node scales its warning time by the certificate's lifetime. Version 0.2 has none, and gets 14 days.
+        # The node scales its warning time to the certificate's lifetime. Without that metric (0.2), 14 days apply.
         expr: >-
           quorumlog_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
           unless quorumlog_tls_certificate_warning_timestamp_seconds > time()
