@@ -78,6 +78,13 @@ final class FileHeaderRecord {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
     /**
+     * The log's state before a file's first entry.
+     *
+     * @param cluster the committed cluster identity, or null
+     */
+    record State(int format, ClusterIdentity cluster, long term, int votedFor, long commitIndex, int hardStateFlags) {}
+
+    /**
      * Writes the payload of the record that begins at {@code offset}.
      *
      * @param beginsAnew only from format 2 on
@@ -89,13 +96,13 @@ final class FileHeaderRecord {
             final int offset,
             final int file,
             final NodeIdentity identity,
-            final LogState state,
+            final State state,
             final long flushedBefore,
             final long prevPosition,
             final boolean beginsAnew,
             final int prevStateOffset) {
-        final int format = (int) state.level().value();
-        final ClusterIdentity cluster = state.committedCluster();
+        final int format = state.format();
+        final ClusterIdentity cluster = state.cluster();
         target.putLong(offset + MAGIC_OFFSET, MAGIC, LITTLE_ENDIAN);
         target.putInt(offset + FORMAT_OFFSET, format, LITTLE_ENDIAN);
         target.putInt(offset + FILE_OFFSET, file, LITTLE_ENDIAN);
@@ -113,8 +120,7 @@ final class FileHeaderRecord {
         if (format == Level.FIRST) {
             return length;
         }
-        final int hardState = HardStateRecord.flags(state.isBlank(), state.hasLostEntries(), state.isCopy());
-        final int flags = (beginsAnew ? BEGINS_ANEW : 0) | hardState << HARD_STATE_SHIFT;
+        final int flags = (beginsAnew ? BEGINS_ANEW : 0) | state.hardStateFlags() << HARD_STATE_SHIFT;
         target.putShort(offset + length, (short) flags, LITTLE_ENDIAN);
         target.putInt(offset + length + SIZE_OF_SHORT, prevStateOffset, LITTLE_ENDIAN);
         return length + MORE_LENGTH;

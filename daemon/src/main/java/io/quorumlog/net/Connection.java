@@ -11,7 +11,7 @@ import java.nio.channels.SocketChannel;
  * A socket, and the bytes that wait to be written to it. All bytes queued in a turn are written together at its end.
  * The loop watches for readiness to write only while the socket has not taken all of them. The loop's thread only.
  */
-abstract sealed class Connection implements Ready permits ClientConnection, PeerConnection {
+abstract class Connection implements Ready {
     final SocketChannel channel;
     final OutputBuffer output;
     private Wire wire;

@@ -1,5 +1,6 @@
 package io.quorumlog.net;
 
+import java.util.function.IntFunction;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.raft.Membership;
 import java.net.InetAddress;
@@ -11,7 +12,8 @@ import java.util.stream.IntStream;
  * What the sockets of a node need to know.
  *
  * @param nodeId this member's id, 1 to 65535
- * @param peers the other members
+ * @param membership all members, including this one
+ * @param addresses looks up another member by ID
  * @param bindAddress where both ports listen
  * @param pinSource whether connections to peers leave from {@code bindAddress}. Only if the operator named that
  *     address, in digits or as {@code bind}: an address that a name happens to resolve to may not reach the peers.
@@ -23,7 +25,8 @@ import java.util.stream.IntStream;
  */
 public record NetSettings(
         int nodeId,
-        List<Peer> peers,
+        Membership membership,
+        IntFunction<Peer> addresses,
         InetAddress bindAddress,
         boolean pinSource,
         long electionTimeoutNs,
@@ -51,21 +54,17 @@ public record NetSettings(
 
     /** @throws IllegalArgumentException for what no configuration should have let through */
     public NetSettings {
-        peers = List.copyOf(peers);
         if (electionTimeoutNs <= 0) {
             throw new IllegalArgumentException("electionTimeoutNs=" + electionTimeoutNs);
         }
-        for (final Peer peer : peers) {
-            if (peer.id() == nodeId) {
-                throw new IllegalArgumentException("member " + nodeId + " is its own peer");
-            }
+        if (!membership.contains(nodeId)) {
+            throw new IllegalArgumentException("node " + nodeId + " is not among the members " + membership);
         }
     }
 
-    Membership membership() {
-        return Membership.of(
-                IntStream.concat(IntStream.of(nodeId), peers.stream().mapToInt(Peer::id))
-                        .toArray());
+    /** Returns the other members in ascending order of IDs. Allocates. */
+    List<Peer> peers() {
+        return membership.ids().filter(id -> id != nodeId).mapToObj(addresses).toList();
     }
 
     int electionTimeoutMs() {

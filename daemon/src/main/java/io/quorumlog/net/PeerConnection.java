@@ -25,7 +25,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>Allocates nothing a message once it is up.
  */
-final class PeerConnection extends Connection {
+final class PeerConnection extends Connection implements TlsGate.Dialer {
     private enum Stage {
         CONNECTING,
         /** By TLS, at the gate. */
@@ -296,7 +296,8 @@ final class PeerConnection extends Connection {
     }
 
     /** The connection that this member dialed has left the gate. */
-    void onPassed(final TlsGate.Passed passed, final long now) {
+    @Override
+    public void onPassed(final TlsGate.Passed passed, final long now) {
         if (!isOpen()) {
             return;
         }

@@ -40,7 +40,12 @@ final class TlsGate implements AutoCloseable {
      * @param address the other end's, if it has failed
      * @param failure the reason then, in words; null if nobody need know it
      */
-    record Passed(SocketChannel socket, PeerConnection dialed, Wire wire, String address, String failure) {}
+    record Passed(SocketChannel socket, Dialer dialed, Wire wire, String address, String failure) {}
+
+    /** The outgoing connection that waits for a handshake. */
+    interface Dialer {
+        void onPassed(Passed passed, long nowNs);
+    }
 
     /**
      * Handshakes begun in one round. In a crowd, those that have begun are ended before more begin: else all would wait for
@@ -62,7 +67,7 @@ final class TlsGate implements AutoCloseable {
 
     private static final class Guest {
         private final SocketChannel socket;
-        private final PeerConnection dialed;
+        private final Dialer dialed;
         private final FirstBytes first;
         private TlsStream tls;
         private SelectionKey key;
@@ -72,7 +77,7 @@ final class TlsGate implements AutoCloseable {
         private long begunNs;
         private boolean hasLeft;
 
-        Guest(final SocketChannel socket, final PeerConnection dialed) {
+        Guest(final SocketChannel socket, final Dialer dialed) {
             this.socket = socket;
             this.dialed = dialed;
             this.first = dialed == null ? new FirstBytes(socket) : null;
@@ -177,7 +182,7 @@ final class TlsGate implements AutoCloseable {
     }
 
     /** This member has connected with another one, and is to speak TLS with it. */
-    void dialed(final SocketChannel socket, final PeerConnection connection) {
+    void dialed(final SocketChannel socket, final Dialer connection) {
         arriving.add(new Guest(socket, connection));
         selector.wakeup();
     }

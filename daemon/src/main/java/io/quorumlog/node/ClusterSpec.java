@@ -1,5 +1,7 @@
 package io.quorumlog.node;
 
+import io.quorumlog.raft.Membership;
+import io.quorumlog.replica.MemberAddresses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -9,7 +11,7 @@ import java.util.List;
  * member that clients reach under another name than its peers do is {@code 1=peerHost:peerPort/clientHost:clientPort}.
  * An IPv6 address stands in brackets. Immutable.
  */
-final class ClusterSpec {
+final class ClusterSpec implements MemberAddresses {
     /** More members only make commits slower; quorums of five of nine survive four failures. */
     static final int MAX_MEMBERS = 9;
     /** Ids travel as 16 bits. */
@@ -20,6 +22,7 @@ final class ClusterSpec {
             "is id=host:peerPort:clientPort or id=peerHost:peerPort/clientHost:clientPort (an IPv6 host in [brackets])";
 
     private final List<Member> members;
+    private final Membership membership;
 
     /**
      * A member.
@@ -32,6 +35,7 @@ final class ClusterSpec {
 
     private ClusterSpec(final List<Member> members) {
         this.members = List.copyOf(members);
+        membership = Membership.of(members.stream().mapToInt(Member::id).toArray());
     }
 
     /** The members by ascending id. */
@@ -49,9 +53,18 @@ final class ClusterSpec {
         return null;
     }
 
-    /** The ids, ascending. */
-    int[] ids() {
-        return members.stream().mapToInt(Member::id).toArray();
+    Membership membership() {
+        return membership;
+    }
+
+    @Override
+    public String peerAddress(final int member) {
+        return member(member).peer().toString();
+    }
+
+    @Override
+    public String clientAddress(final int member) {
+        return member(member).client().toString();
     }
 
     /** In the form of the setting, by ascending id. */

@@ -1,5 +1,6 @@
 package io.quorumlog.node;
 
+import io.quorumlog.store.NativeLibrary;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.NodeIdentity;
@@ -117,7 +118,7 @@ final class Node {
     private void fail(final Throwable thrown) {
         if (thrown instanceof DamagedLogException) {
             end.withError(inDirectory(thrown.getMessage()) + "; "
-                    + DamageAdvice.of(config.cluster().ids().length));
+                    + DamageAdvice.of(config.cluster().membership().size()));
         } else if (thrown instanceof StorageException) {
             end.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {
@@ -136,7 +137,7 @@ final class Node {
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
         final NodeIdentity identity =
-                new NodeIdentity(config.nodeId(), Membership.of(config.cluster().ids()));
+                new NodeIdentity(config.nodeId(), config.cluster().membership());
         try (ListeningPorts ports = listeners.open(bindAddress);
                 EventLoop events = assembly.newLoop(bindAddress, ports)) {
             listeners.openHttp(bindAddress, events, metrics);
@@ -153,14 +154,14 @@ final class Node {
             if (config.isDataExpected()) {
                 FirstStart.check(config.dataDir());
             }
-            keepNativeLibraryIn(config.dataDir());
+            NativeLibrary.extractTo(config.dataDir());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve);
                     Scrub scrub = new Scrub(
                             opened,
                             identity,
-                            new ScrubLog(opened, metrics, config.cluster().ids().length));
+                            new ScrubLog(opened, metrics, config.cluster().membership().size()));
                     TraceFile trace = assembly.openTrace()) {
                 FirstStart.done(config.dataDir());
                 LOG.info(opened.recovered().report().summary());
@@ -170,17 +171,6 @@ final class Node {
                 scrub.start();
                 runUntilStopped(opened, identity, events, trace);
             }
-        }
-    }
-
-    /**
-     * Sets where jffi, through which we call the system, unpacks, loads and deletes its native library. This is the
-     * data directory, the only place where a node writes, unless the operator names another one. A temporary directory
-     * may not allow it, and a home directory may not exist.
-     */
-    static void keepNativeLibraryIn(final Path directory) {
-        if (System.getProperty("jffi.extract.dir") == null) {
-            System.setProperty("jffi.extract.dir", directory.toAbsolutePath().toString());
         }
     }
 
@@ -194,7 +184,7 @@ final class Node {
                 LOG.warn(repaired);
             }
             RetentionLogger.onStart(config, log, opened.disk());
-            final String believed = OriginText.of(opened, config.cluster().ids().length);
+            final String believed = OriginText.of(opened, config.cluster().membership().size());
             if (believed != null) {
                 LOG.info(believed);
             }

@@ -111,16 +111,9 @@ final class NodeAssembly {
     }
 
     private NetSettings netSettings(final InetAddress bindAddress) {
-        final List<NetSettings.Peer> peers = new ArrayList<>();
-        for (final ClusterSpec.Member member : config.cluster().members()) {
-            if (member.id() != config.nodeId()) {
-                peers.add(new NetSettings.Peer(
-                        member.id(), member.peer().host(), member.peer().port()));
-            }
-        }
         return new NetSettings(
                 config.nodeId(),
-                peers,
+config.cluster().membership(), this::peer,
                 bindAddress,
                 config.isBindNamed() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
@@ -130,15 +123,15 @@ final class NodeAssembly {
                 tls);
     }
 
+    private NetSettings.Peer peer(final int id) {
+        final HostPort address = config.cluster().member(id).peer();
+        return new NetSettings.Peer(id, address.host(), address.port());
+    }
+
     private ReplicaConfig replicaConfig(final SecureRandom random) {
-        final List<ReplicaConfig.Member> members = new ArrayList<>();
-        for (final ClusterSpec.Member member : config.cluster().members()) {
-            members.add(new ReplicaConfig.Member(
-                    member.id(), member.peer().toString(), member.client().toString()));
-        }
         return new ReplicaConfig(
                 config.nodeId(),
-                members,
+config.cluster().membership(), config.cluster(),
                 TimeUnit.MILLISECONDS.toNanos(config.heartbeatMs()),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
                 ReplicaConfig.LONGEST_CAMPAIGN_NS,

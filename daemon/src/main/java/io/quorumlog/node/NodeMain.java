@@ -35,7 +35,7 @@ public final class NodeMain {
         // A node has one certificate and no use for SNI. Java would fail the handshake for a name with an underscore.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
 
-        final NodeConfig.Parsed parsed = orEnd(() -> NodeConfig.parse(arguments, System.getenv(), version()), end);
+        final NodeCommandLine.Parsed parsed = orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), end);
         if (parsed.text() != null) {
             StandardOutput.print(output -> output.write(parsed.text()), end);
             end.quietly(ProcessEnd.STOPPED);

@@ -13,7 +13,7 @@ final class SettingsCheck {
         try {
             // This ID and directory are always valid, so only the user's settings can fail.
             final String[] flags = {"--node-id", "1", "--cluster", arguments[0], "--data-dir", "."};
-            NodeConfig.parse(flags, System.getenv(), "");
+            NodeCommandLine.parse(flags, System.getenv(), "");
         } catch (final ConfigException e) {
             System.out.println(e.getMessage());
             System.exit(ProcessEnd.WRONG_SETTING);

@@ -1,5 +1,6 @@
 package io.quorumlog.node;
 
+import io.quorumlog.store.NativeLibrary;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.LogSurvey;
@@ -28,7 +29,7 @@ record TrustCopy(Path dataDir) implements OfflineTask {
             OfflineTask.line(output, "unchanged", "it is not known to be a copy, and counts already");
             return;
         }
-        Node.keepNativeLibraryIn(dataDir);
+        NativeLibrary.extractTo(dataDir);
         try (OpenedLog opened = LogDirectory.open(dataDir, copied, SMALLEST_RECORD_BYTES)) {
             final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), copied);
             log.persistHardState(log.term(), log.votedFor(), false);

@@ -60,8 +60,7 @@ final class PeerSettings {
         version++;
         mostGenerous = retention.values().stream().reduce(config.retention(), Retained::mostGenerous);
         lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
-        unknownMember = config.members().stream()
-                .mapToInt(ReplicaConfig.Member::id)
+        unknownMember = config.membership().ids()
                 .filter(id -> isPeer(id) && !retention.containsKey(id))
                 .findFirst()
                 .orElse(0);

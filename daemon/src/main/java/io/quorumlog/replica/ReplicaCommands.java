@@ -232,12 +232,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public String clientAddress(final int member) {
-        for (final ReplicaConfig.Member each : config.members()) {
-            if (each.id() == member) {
-                return each.clientAddress();
-            }
-        }
-        return null;
+        return members.contains(member) ? config.addresses().clientAddress(member) : null;
     }
 
     @Override

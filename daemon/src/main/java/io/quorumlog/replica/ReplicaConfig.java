@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * The replica's settings, which never change.
  *
  * @param memberId this member
- * @param members all members, ascending by id, this one among them
+ * @param membership all members, including this one
  * @param heartbeatNs longest time between two messages of a leader that is not at rest
  * @param electionTimeoutNs shortest time without a leader after which a follower campaigns
  * @param longestCampaignNs how long a candidate counts votes at most; {@link #LONGEST_CAMPAIGN_NS}, but in simulations
@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
  */
 public record ReplicaConfig(
         int memberId,
-        List<Member> members,
+        Membership membership,
+        MemberAddresses addresses,
         long heartbeatNs,
         long electionTimeoutNs,
         long longestCampaignNs,
@@ -70,17 +71,5 @@ public record ReplicaConfig(
         private static long mostGenerous(final long one, final long other) {
             return one == 0 || other == 0 ? 0 : Math.max(one, other);
         }
-    }
-
-    public ReplicaConfig {
-        members = List.copyOf(members);
-    }
-
-    /** A member and its addresses as people write them, {@code host:port}. */
-    public record Member(int id, String peerAddress, String clientAddress) {}
-
-    /** Returns the members without their addresses. Allocates. */
-    public Membership membership() {
-        return Membership.of(members.stream().mapToInt(Member::id).toArray());
     }
 }

@@ -164,18 +164,19 @@ final class ReplicaStatus {
     /** @param connected a bit for each member */
     private List<NodeStatus.Member> members(final long connected, final long nowNs) {
         final List<NodeStatus.Member> all = new ArrayList<>();
-        for (final ReplicaConfig.Member member : config.members()) {
+        for (int slot = 0; slot < config.membership().size(); slot++) {
+ final int id = config.membership().id(slot);
             all.add(new NodeStatus.Member(
-                    member.id(),
-                    member.peerAddress(),
-                    member.clientAddress(),
-                    roleOf(member.id()),
-                    (connected >> all.size() & 1) != 0,
-                    raft.matchIndex(member.id()),
-                    millisSince(raft.lastHeardNs(member.id()), nowNs),
-                    levels.speaks(member.id()),
-                    levels.supports(member.id()),
-                    surroundings.isEncrypted(member.id())));
+                    id,
+                    config.addresses().peerAddress(id),
+                    config.addresses().clientAddress(id),
+                    roleOf(id),
+                    (connected >> slot & 1) != 0,
+                    raft.matchIndex(id),
+                    millisSince(raft.lastHeardNs(id), nowNs),
+                    levels.speaks(id),
+                    levels.supports(id),
+                    surroundings.isEncrypted(id)));
         }
         return List.copyOf(all);
     }

@@ -19,9 +19,9 @@ final class DirectoryWatch implements AutoCloseable {
     DirectoryWatch(final Path directory, final Object lockKey) {
         this.directory = directory;
         try {
-            lock = new FileIdentity(directory.resolve(LogDirectory.LOCK_NAME), lockKey);
+            lock = new FileIdentity(directory.resolve(StoreLayout.LOCK_NAME), lockKey);
         } catch (final IOException e) {
-            throw gone(LogDirectory.LOCK_NAME, e);
+            throw gone(StoreLayout.LOCK_NAME, e);
         }
     }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * that an error that the kernel has for it is reported here, and not to somebody else. One thread: the flush thread, or
  * at a start the one that opens the log.
  */
-final class FileForce implements FlushThread.Force, AutoCloseable {
+final class FileForce implements Force, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileForce.class);
     private static final AtomicBoolean IS_SAID = new AtomicBoolean();
     private static final int NO_FILE = -1;

@@ -298,16 +298,4 @@ public final class FlushThread {
             stream.zeroAhead(bytes);
         }
     }
-
-    /** How files are forced; a failure is a {@link StorageException} that names the file and the error. */
-    interface Force {
-        /** Forces a file's content to the disk. */
-        void forceFile(int file);
-
-        /** Forces the directory's entries to the disk. */
-        void forceDirectory();
-
-        /** Closes the file that is open. */
-        void close();
-    }
 }

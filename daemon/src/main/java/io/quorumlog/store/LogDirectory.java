@@ -61,7 +61,6 @@ public final class LogDirectory implements AutoCloseable {
     private static final FileAttribute<Set<PosixFilePermission>> NOT_FOR_OTHERS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"));
 
-    static final String LOCK_NAME = "LOCK";
     static final String VERIFY_NAME = "VERIFY";
 
     private final Path directory;
@@ -201,7 +200,7 @@ public final class LogDirectory implements AutoCloseable {
     static LogDirectory lock(final Path directory) {
         ChronicleFlags.apply();
         create(directory);
-        final Path lock = directory.resolve(LOCK_NAME);
+        final Path lock = directory.resolve(StoreLayout.LOCK_NAME);
         FileChannel channel = null;
         try {
             channel = FileChannel.open(lock, CREATE, WRITE);
@@ -456,7 +455,7 @@ public final class LogDirectory implements AutoCloseable {
 
     static StorageException isInUse(final Path directory) {
         return new StorageException("data directory " + directory + ": another process uses it (it holds "
-                + directory.resolve(LOCK_NAME) + ")");
+                + directory.resolve(StoreLayout.LOCK_NAME) + ")");
     }
 
     static StorageException withoutLocks(final Path directory, final IOException e) {

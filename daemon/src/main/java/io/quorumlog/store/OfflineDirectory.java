@@ -59,7 +59,7 @@ public final class OfflineDirectory implements AutoCloseable {
     private static FileChannel lock(final Path directory) {
         FileChannel channel = null;
         try {
-            channel = FileChannel.open(directory.resolve(LogDirectory.LOCK_NAME), StandardOpenOption.READ);
+            channel = FileChannel.open(directory.resolve(StoreLayout.LOCK_NAME), StandardOpenOption.READ);
             if (channel.tryLock(0, Long.MAX_VALUE, true) != null) {
                 return channel;
             }

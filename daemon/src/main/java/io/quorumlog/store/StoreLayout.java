@@ -10,6 +10,9 @@ import io.quorumlog.codec.record.LogRecord;
  * the last record may end. Only the reserved part is ever touched and takes room on the disk.
  */
 final class StoreLayout {
+    /** The file that a node locks while it uses the directory. */
+    static final String LOCK_NAME = "LOCK";
+
     static final int MIB = 1024 * 1024;
 
     /** Largest record that can be stored. */

@@ -1,5 +1,7 @@
 package io.quorumlog.net;
 
+import io.quorumlog.raft.Membership;
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,12 +18,8 @@ class NetMemoryTest {
     private static final long MEBIBYTE = 1024 * 1024;
 
     private static NetSettings settings(final int peerCount, final int maxEntryBytes) {
-        final List<NetSettings.Peer> peers = new ArrayList<>();
-        for (int id = 2; id < 2 + peerCount; id++) {
-            peers.add(new NetSettings.Peer(id, "127.0.0.1", 1));
-        }
         return new NetSettings(
-                1, peers, InetAddress.getLoopbackAddress(), true, 1, maxEntryBytes, true, false, TlsSettings.NONE);
+                1, Membership.of(IntStream.rangeClosed(1, 1 + peerCount).toArray()), id -> new NetSettings.Peer(id, "127.0.0.1", 1), InetAddress.getLoopbackAddress(), true, 1, maxEntryBytes, true, false, TlsSettings.NONE);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumlog.net;
 
+import io.quorumlog.raft.Membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,7 @@ class NetSettingsTest {
     void silenceIsFoundOutAFewElectionTimeoutsLaterAndNoMoreThanOneAndASecond(final long electionMs, final long ms) {
         final NetSettings settings = new NetSettings(
                 1,
-                List.of(),
+                Membership.of(1), id -> null,
                 InetAddress.getLoopbackAddress(),
                 true,
                 TimeUnit.MILLISECONDS.toNanos(electionMs),

@@ -1,5 +1,10 @@
 package io.quorumlog.net;
 
+import io.quorumlog.raft.Membership;
+import java.util.Map;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -60,9 +65,11 @@ final class TestNode implements AutoCloseable {
         this.id = id;
         final InetAddress address = InetAddress.getByName("127.0.0.1");
         ports = ListeningPorts.open(address, peerPort, 0);
+        final Map<Integer, NetSettings.Peer> byId = Arrays.stream(peers).collect(Collectors.toMap(NetSettings.Peer::id, peer -> peer));
+        final Membership membership = Membership.of(IntStream.concat(IntStream.of(id), Arrays.stream(peers).mapToInt(NetSettings.Peer::id)).toArray());
         loop = new EventLoop(
                 new NetSettings(
-                        id, List.of(peers), address, true, ELECTION_TIMEOUT_NS, MAX_ENTRY_BYTES, true, false, tls),
+                        id, membership, byId::get, address, true, ELECTION_TIMEOUT_NS, MAX_ENTRY_BYTES, true, false, tls),
                 ports,
                 clock,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);

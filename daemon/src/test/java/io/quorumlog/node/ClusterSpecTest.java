@@ -35,7 +35,7 @@ final class ClusterSpecTest {
     void membersAreSortedById() {
         final ClusterSpec spec = ClusterSpec.parse("cluster", "30=a:1:2,4=b:1:2,5=c:1:2");
 
-        assertEquals("[4, 5, 30]", java.util.Arrays.toString(spec.ids()));
+        assertEquals("[4, 5, 30]", spec.membership().toString());
     }
 
     @Test

@@ -90,7 +90,7 @@ final class NodeConfigTest {
         environment.put("QUORUMLOG_EMPTY_DATA_DIR", "refuse");
 
         final NodeConfig config =
-                NodeConfig.parse(new String[0], environment, "1").config();
+                NodeCommandLine.parse(new String[0], environment, "1").config();
 
         assertEquals(Path.of("/a b/\u00fc"), config.dataDir());
         assertTrue(config.isDataExpected());
@@ -126,7 +126,7 @@ final class NodeConfigTest {
 
     @Test
     void theFlagWinsOverTheEnvironmentEvenIfThatIsWrong() {
-        final NodeConfig config = NodeConfig.parse(
+        final NodeConfig config = NodeCommandLine.parse(
                         new String[] {"--node-id", "2", "--cluster", MEMBERS},
                         Map.of("QUORUMLOG_NODE_ID", "nonsense", "QUORUMLOG_CLUSTER", ""),
                         "1")
@@ -137,7 +137,7 @@ final class NodeConfigTest {
 
     @Test
     void whatElseIsInTheEnvironmentIsNotOurs() {
-        final NodeConfig config = NodeConfig.parse(
+        final NodeConfig config = NodeCommandLine.parse(
                         new String[] {"--node-id", "2", "--cluster", MEMBERS},
                         Map.of("QUORUMLOG_PORT", "tcp://10.0.0.1:6500"),
                         "1")
@@ -237,7 +237,7 @@ final class NodeConfigTest {
     void aWrongValueFromTheEnvironmentNamesTheVariable() {
         final String message = assertThrows(
                         ConfigException.class,
-                        () -> NodeConfig.parse(
+                        () -> NodeCommandLine.parse(
                                 new String[] {"--node-id", "1", "--cluster", MEMBERS},
                                 Map.of("QUORUMLOG_IDLE", ""),
                                 "1"))
@@ -252,7 +252,7 @@ final class NodeConfigTest {
         for (final Setting setting : Setting.values()) {
             final String message = assertThrows(
                             ConfigException.class,
-                            () -> NodeConfig.parse(
+                            () -> NodeCommandLine.parse(
                                     new String[0],
                                     Map.of(
                                             setting == Setting.NODE_ID ? "" : "QUORUMLOG_NODE_ID",
@@ -276,7 +276,7 @@ final class NodeConfigTest {
                 "data-dir=a?: holds the control character U+000A, here shown as ?; take it away",
                 assertThrows(
                                 ConfigException.class,
-                                () -> NodeConfig.parse(new String[] {"--verify", "--data-dir", "a\n"}, Map.of(), "1"))
+                                () -> NodeCommandLine.parse(new String[] {"--verify", "--data-dir", "a\n"}, Map.of(), "1"))
                         .getMessage());
     }
 
@@ -294,10 +294,10 @@ final class NodeConfigTest {
     void aMissingSettingIsNamedWithBothWaysToGiveIt() {
         final String withoutId = assertThrows(
                         ConfigException.class,
-                        () -> NodeConfig.parse(new String[] {"--cluster", MEMBERS}, Map.of(), "1"))
+                        () -> NodeCommandLine.parse(new String[] {"--cluster", MEMBERS}, Map.of(), "1"))
                 .getMessage();
         final String withoutCluster = assertThrows(
-                        ConfigException.class, () -> NodeConfig.parse(new String[] {"--node-id", "1"}, Map.of(), "1"))
+                        ConfigException.class, () -> NodeCommandLine.parse(new String[] {"--node-id", "1"}, Map.of(), "1"))
                 .getMessage();
 
         assertTrue(withoutId.startsWith("node-id is missing: give --node-id or QUORUMLOG_NODE_ID"), withoutId);
@@ -307,7 +307,7 @@ final class NodeConfigTest {
 
     @Test
     void helpBreaksLinesBetweenWords() {
-        final String help = NodeConfig.parse(new String[] {"-h"}, Map.of(), "1").text();
+        final String help = NodeCommandLine.parse(new String[] {"-h"}, Map.of(), "1").text();
         final Set<String> words = new HashSet<>(List.of(help.split("[^A-Za-z]+")));
 
         for (final Setting setting : Setting.values()) {
@@ -321,7 +321,7 @@ final class NodeConfigTest {
     @Test
     void helpNamesEverySettingInPlainLetters() {
         final String help =
-                NodeConfig.parse(new String[] {"--help"}, Map.of(), "1").text();
+                NodeCommandLine.parse(new String[] {"--help"}, Map.of(), "1").text();
 
         for (final Setting setting : Setting.values()) {
             assertTrue(help.contains(setting.flag()), help);
@@ -331,7 +331,7 @@ final class NodeConfigTest {
 
     @Test
     void versionIsPrintedWithoutSettings() {
-        final String text = NodeConfig.parse(new String[] {"--version"}, Map.of("QUORUMLOG_IDLE", "x"), "0.1")
+        final String text = NodeCommandLine.parse(new String[] {"--version"}, Map.of("QUORUMLOG_IDLE", "x"), "0.1")
                 .text();
 
         assertEquals("quorumlog 0.1", text.strip());
@@ -355,7 +355,7 @@ final class NodeConfigTest {
     }
 
     private static NodeConfig parse(final String... arguments) {
-        return NodeConfig.parse(arguments, Map.of(), "1").config();
+        return NodeCommandLine.parse(arguments, Map.of(), "1").config();
     }
 
     /** With what else is needed in front, unless it is given. */
@@ -368,7 +368,7 @@ final class NodeConfigTest {
             all.addAll(List.of("--cluster", MEMBERS));
         }
         all.addAll(List.of(arguments));
-        return assertThrows(ConfigException.class, () -> NodeConfig.parse(all.toArray(String[]::new), Map.of(), "1"))
+        return assertThrows(ConfigException.class, () -> NodeCommandLine.parse(all.toArray(String[]::new), Map.of(), "1"))
                 .getMessage();
     }
 

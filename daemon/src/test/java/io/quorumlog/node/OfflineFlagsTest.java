@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class OfflineFlagsTest {
     private static OfflineTask parse(final Map<String, String> environment, final String flags) {
-        return NodeConfig.parse(flags.split(" "), environment, "1").offline();
+        return NodeCommandLine.parse(flags.split(" "), environment, "1").offline();
     }
 
     @Test

@@ -111,14 +111,10 @@ class ForeignClusterTest {
         final MemoryRecordStream stream = new MemoryRecordStream(1 << 16);
         final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
         stream.reopen(recovered);
-        final List<ReplicaConfig.Member> members = List.of(
-                new ReplicaConfig.Member(1, "a:1", "a:2"),
-                new ReplicaConfig.Member(2, "b:1", "b:2"),
-                new ReplicaConfig.Member(3, "c:1", "c:2"));
         return new Replica(
                 new ReplicaConfig(
                         1,
-                        members,
+Membership.of(1, 2, 3), new FakeAddresses(),
                         50_000_000,
                         300_000_000,
                         600_000_000,

@@ -107,7 +107,7 @@ final class ReplicaFuzzTest {
         replica = new Replica(
                 new ReplicaConfig(
                         1,
-                        members(),
+                        Membership.of(1, 2, 3), new FakeAddresses(),
                         HEARTBEAT_NS,
                         6 * HEARTBEAT_NS,
                         12 * HEARTBEAT_NS,
@@ -140,13 +140,6 @@ final class ReplicaFuzzTest {
         assertEquals(term, log.term());
         assertEquals(last, log.lastIndex());
         assertEquals(lastTerm, log.lastTerm());
-    }
-
-    private static List<ReplicaConfig.Member> members() {
-        return List.of(
-                new ReplicaConfig.Member(1, "a:1", "a:2"),
-                new ReplicaConfig.Member(2, "b:1", "b:2"),
-                new ReplicaConfig.Member(3, "c:1", "c:2"));
     }
 
     private void step(final SplittableRandom random) {

@@ -55,9 +55,7 @@ class RetentionTest {
     private static ReplicaConfig config(final long retainBytes, final long retainMs, final int... members) {
         return new ReplicaConfig(
                 1,
-                Arrays.stream(members)
-                        .mapToObj(id -> new ReplicaConfig.Member(id, "peer:" + id, "client:" + id))
-                        .toList(),
+                Membership.of(members), new FakeAddresses(),
                 HEARTBEAT_NS,
                 6 * HEARTBEAT_NS,
                 12 * HEARTBEAT_NS,

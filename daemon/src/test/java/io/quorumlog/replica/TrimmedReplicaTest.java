@@ -50,7 +50,7 @@ class TrimmedReplicaTest {
         replica = new Replica(
                 new ReplicaConfig(
                         1,
-                        List.of(new ReplicaConfig.Member(1, "a:1", "a:2")),
+                        Membership.of(1), new FakeAddresses(),
                         HEARTBEAT_NS,
                         6 * HEARTBEAT_NS,
                         12 * HEARTBEAT_NS,

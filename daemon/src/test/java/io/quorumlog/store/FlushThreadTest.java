@@ -104,7 +104,7 @@ class FlushThreadTest {
         appendAndRequest(false);
         await().until(() -> force.begun.size() == 1);
 
-        Files.delete(fixture.directory.resolve(LogDirectory.LOCK_NAME));
+        Files.delete(fixture.directory.resolve(StoreLayout.LOCK_NAME));
         force.gate.release(2);
 
         await().until(() -> failures.size() == 1);
@@ -117,7 +117,7 @@ class FlushThreadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LogDirectory.LOCK_NAME, "19700101-000001R.cq4"})
+    @ValueSource(strings = {StoreLayout.LOCK_NAME, "19700101-000001R.cq4"})
     void fileReplacedDuringAFlushIsNoticedBeforeTheAcknowledgement(final String name) throws IOException {
         start(false);
         appendAndRequest(false);
@@ -131,7 +131,7 @@ class FlushThreadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LogDirectory.LOCK_NAME, "19700101-000001R.cq4"})
+    @ValueSource(strings = {StoreLayout.LOCK_NAME, "19700101-000001R.cq4"})
     void replacedFileIsNoticedInPageCacheMode(final String name) throws IOException {
         start(true);
         replace(name);
@@ -425,7 +425,7 @@ class FlushThreadTest {
     }
 
     /** Forces nothing, notes what it was asked for, and goes on only when it is let. */
-    private static final class GatedForce implements FlushThread.Force {
+    private static final class GatedForce implements Force {
         final List<Integer> begun = new CopyOnWriteArrayList<>();
         final Semaphore gate = new Semaphore(0);
         volatile StorageException failure;

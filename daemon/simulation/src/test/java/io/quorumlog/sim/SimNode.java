@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.replica.FakeAddresses;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
@@ -134,13 +136,8 @@ final class SimNode implements Surroundings {
 
     private ReplicaConfig config(final int timeouts) {
         final FaultPlan plan = simulation.plan();
-        final List<ReplicaConfig.Member> members = new ArrayList<>();
-        for (int member = 1; member <= plan.members; member++) {
-            members.add(new ReplicaConfig.Member(member, "peer:" + member, "client:" + member));
-        }
         return new ReplicaConfig(
-                id,
-                members,
+id, Membership.of(IntStream.rangeClosed(1, plan.members).toArray()), new FakeAddresses(),
                 timeouts * plan.heartbeatNs,
                 timeouts * plan.electionTimeoutNs,
                 2 * plan.longestTimeoutNs(),

@@ -42,7 +42,7 @@ final class GuardingPageIT {
 
     @Test
     void fiveCommandsMakeAGuardedCluster() throws Exception {
-        final String output = paste(block("On this machine"));
+        final String output = paste(block("Try TLS locally"));
 
         assertTrue(output.contains(" leads. Clients connect to:\n"), output);
         final Matcher end = Pattern.compile("\n([0-9]+)\nPONG\nERR this port speaks TLS only\n\n\\z")
@@ -57,7 +57,7 @@ final class GuardingPageIT {
     void clusterThatRunsChangesOverAndKeepsItsLog() throws Exception {
         paste("scripts/cluster start; scripts/client append hello");
 
-        paste(block("From plain to TLS"));
+        paste(block("Enable TLS on a running cluster"));
 
         final String output = paste("""
                 redis-cli -p 6502%sREAD 0 BLOCK 5000

@@ -1,0 +1,15 @@
+package io.quorumlog.store;
+
+import io.quorumlog.log.StorageException;
+
+/** Syncs log files to disk. A failure is a {@link StorageException} that names the file and the error. */
+interface Force {
+    /** Syncs a file's content. */
+    void forceFile(int file);
+
+    /** Syncs the directory's entries. */
+    void forceDirectory();
+
+    /** Closes the file that is open. */
+    void close();
+}
