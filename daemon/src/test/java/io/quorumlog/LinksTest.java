@@ -80,7 +80,10 @@ class LinksTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            return Stream.concat(Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve), docs)
+            return Stream.concat(
+                            Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md")
+                                    .map(ROOT::resolve),
+                            docs)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -1,13 +1,13 @@
 package io.quorumlog.bench;
 
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.store.FlushThread;
-import io.quorumlog.store.LogDirectory;
-import io.quorumlog.store.OpenedLog;
+import io.quorumlog.store.directory.FlushThread;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OpenedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

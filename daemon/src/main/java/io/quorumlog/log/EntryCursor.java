@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.log.format.RecordStream;
+
 /**
  * One reader's place in the log: the index that it reads next, and the position of the entry before. With that position
  * the log goes on without a search. Mutable, owned by its reader.

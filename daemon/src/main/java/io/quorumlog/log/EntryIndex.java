@@ -4,6 +4,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.FileIndexRecord;
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.SparseIndex;
 import io.quorumlog.raft.TermIndex;
 import java.util.Arrays;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -13,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Finds the position of an entry by its index, with memory that does not grow with the log. Owned by the log, one
  * thread.
  *
- * <p>Each file has a sparse table of {@link Slots slots}. A slot is added at least each {@link #SLOT_SPACING_BYTES} of
+ * <p>Each file has a sparse table of {@link SparseIndex slots}. A slot is added at least each {@link #SLOT_SPACING_BYTES} of
  * records, and always where an entry supersedes earlier ones, whose slots are dropped. So a walk from the last slot at
  * or below an index reaches that index without a gap, and meets no superseded entry on the way. The newest file's table
  * is in memory. A closed file's table is searched in place, in the {@code FILE_INDEX} record at the file's end, so the
@@ -26,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * together identify an entry (log matching). So a reader that goes from entry to entry compares both, and searches if
  * they differ.
  */
-final class EntryIndex {
+public final class EntryIndex {
     /**
      * Bytes of records between two slots. A search walks over no more than that, and a table takes 0.3 % of its file.
      */
@@ -42,8 +46,8 @@ final class EntryIndex {
     /** Position of each file's usable {@code FILE_INDEX}; {@link RecordStream#NONE} while there is none. */
     private long[] indexPositions = new long[16];
 
-    private Slots newest = new Slots();
-    private final Int2ObjectHashMap<Slots> kept = new Int2ObjectHashMap<>();
+    private SparseIndex newest = new SparseIndex();
+    private final Int2ObjectHashMap<SparseIndex> kept = new Int2ObjectHashMap<>();
     private final TermIndex terms;
     private long lastIndex;
     private long generation;
@@ -89,7 +93,7 @@ final class EntryIndex {
             oldestFile = file;
         } else if (indexPositions[files - 1] == RecordStream.NONE) {
             kept.put(newestFile(), newest);
-            newest = new Slots();
+            newest = new SparseIndex();
         }
         newest.clear();
         firstIndexes[files] = lastIndex + 1;
@@ -111,7 +115,7 @@ final class EntryIndex {
     }
 
     /** Notes the position of the {@code FILE_INDEX} record that ends the newest file. */
-    void indexWritten(final long position) {
+    public void indexWritten(final long position) {
         indexPositions[files - 1] = position;
     }
 
@@ -136,7 +140,7 @@ final class EntryIndex {
         }
     }
 
-    int oldestFile() {
+    public int oldestFile() {
         return oldestFile;
     }
 
@@ -145,21 +149,21 @@ final class EntryIndex {
     }
 
     /** Whether no file has been begun. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return files == 0;
     }
 
     /** Index of a file's first live entry; the next file's if it has none. */
-    long firstIndex(final int file) {
+    public long firstIndex(final int file) {
         return firstIndexes[file - oldestFile];
     }
 
     /** Index of the newest file's first live entry; one above the last index if it has none. */
-    long newestFirstIndex() {
+    public long newestFirstIndex() {
         return firstIndexes[files - 1];
     }
 
-    Slots newestSlots() {
+    public SparseIndex newestSlots() {
         return newest;
     }
 
@@ -176,7 +180,7 @@ final class EntryIndex {
      */
     long find(final RecordStream stream, final long index) {
         final int file = fileOf(index);
-        final Slots slots = file == newestFile() ? newest : kept.get(file);
+        final SparseIndex slots = file == newestFile() ? newest : kept.get(file);
         long slotIndex = 0;
         long offset = 0;
         if (slots != null) {

@@ -9,7 +9,7 @@ import io.quorumlog.state.StateMachine;
  * The place at which the newest file begins, and what the log before it adds up to once all of that is committed: the
  * content of the file's {@code FILE_STATE}. One thread.
  */
-final class FileBoundary {
+public final class FileBoundary {
     private enum Stage {
         /** Not all entries before the file are committed. */
         OPEN,
@@ -76,7 +76,7 @@ final class FileBoundary {
     }
 
     /** Whether a record is of this boundary. */
-    boolean isOf(final FileStateRecord record) {
+    public boolean isOf(final FileStateRecord record) {
         return stage != Stage.NEVER
                 && record.index() == index
                 && record.term() == term
@@ -96,7 +96,7 @@ final class FileBoundary {
     }
 
     /** Valid once the boundary has been reached. */
-    SnapshotWriter snapshot() {
+    public SnapshotWriter snapshot() {
         return snapshot;
     }
 }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * What a log knows of each of its files, to decide which of them may go. One thread; allocates per file.
  */
-final class LogFiles {
+public final class LogFiles {
     private int oldest;
     private int count;
     private long[] bytes = new long[16];
@@ -41,7 +41,7 @@ final class LogFiles {
     }
 
     /** Notes where a file's {@code FILE_STATE} stands. */
-    void state(final int file, final int offset) {
+    public void state(final int file, final int offset) {
         stateOffsets[file - oldest] = offset;
     }
 
@@ -59,7 +59,7 @@ final class LogFiles {
         return oldest;
     }
 
-    int newest() {
+    public int newest() {
         return oldest + count - 1;
     }
 

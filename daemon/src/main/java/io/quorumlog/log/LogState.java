@@ -1,6 +1,8 @@
 package io.quorumlog.log;
 
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.FileIndexRecord;
+import io.quorumlog.log.format.IndexList;
 import io.quorumlog.raft.TermIndex;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FeatureLevel;
@@ -14,7 +16,7 @@ import org.agrona.DirectBuffer;
  * control entries, and the {@link StateMachine}. The log applies each record that it writes, and recovery each record
  * that it reads, so truncation is implemented only here. Callers validate a record first. Single-threaded.
  */
-final class LogState {
+public final class LogState {
     private final TermIndex terms = new TermIndex();
     private final EntryIndex entries = new EntryIndex(terms);
     private final IndexList nonClients = new IndexList();
@@ -41,7 +43,7 @@ final class LogState {
     private long firstClientTimestampInFile = Long.MAX_VALUE;
 
     /** Applies an entry. One at or below the last index supersedes all entries from that index on. */
-    void entry(
+    public void entry(
             final byte kind,
             final long index,
             final long entryTerm,
@@ -76,7 +78,7 @@ final class LogState {
      * entry had been applied, except for two things: the last entry's timestamp comes with the next file's header, and
      * the cluster with {@link #founded}.
      */
-    void closedFile(final FileIndexRecord index, final long indexPosition) {
+    public void closedFile(final FileIndexRecord index, final long indexPosition) {
         supersedeFrom(index.firstIndex());
         entries.appendIndexed(index.firstIndex(), index.lastIndex(), indexPosition);
         for (int i = 0; i < index.runCount(); i++) {
@@ -88,12 +90,12 @@ final class LogState {
     }
 
     /** Sets the cluster's identity where the entry that founded it is committed, but was not read. */
-    void founded(final ClusterIdentity identity) {
+    public void founded(final ClusterIdentity identity) {
         machine.cluster().restore(identity);
     }
 
     /** Applies what a file's header tells of the state before it. */
-    void fileHeader(final long fileTerm, final int fileVotedFor, final long prevTimestampMs, final int format) {
+    public void fileHeader(final long fileTerm, final int fileVotedFor, final long prevTimestampMs, final int format) {
         term = fileTerm;
         votedFor = fileVotedFor;
         lastTimestampMs = prevTimestampMs;
@@ -106,7 +108,7 @@ final class LogState {
      * @param format the file's
      * @param bytesBefore where the content of the file before ends
      */
-    void beginFile(final int file, final int format, final long bytesBefore) {
+    public void beginFile(final int file, final int format, final long bytesBefore) {
         entries.beginFile(file);
         firstClientTimestampInFile = Long.MAX_VALUE;
         files.begin(file, bytesBefore, lastTimestampMs);
@@ -118,7 +120,7 @@ final class LogState {
      * Makes this the state of a log that begins behind an entry. Of what it held before, only the hard state stays, and
      * the cluster if its founding is committed.
      */
-    void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
+    public void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
         machine.truncateFrom(commitIndex + 1);
         entries.beginBehind(baseIndex);
         terms.beginBehind(baseIndex, baseTerm);
@@ -130,7 +132,7 @@ final class LogState {
     }
 
     /** Applies the {@code FILE_STATE} of the newest file: all entries before that file are committed. */
-    void fileState(final FileStateRecord record, final int offset) {
+    public void fileState(final FileStateRecord record, final int offset) {
         commit(record.index());
         boundary.written();
         files.state(files.newest(), offset);
@@ -155,7 +157,7 @@ final class LogState {
      *
      * @return how many
      */
-    int dropTrimmed() {
+    public int dropTrimmed() {
         if (entries.isEmpty()) {
             return 0;
         }
@@ -173,7 +175,7 @@ final class LogState {
     }
 
     /** A member that stops being blank has its lost entries back. */
-    void hardState(final long newTerm, final int newVotedFor, final boolean isBlank) {
+    public void hardState(final long newTerm, final int newVotedFor, final boolean isBlank) {
         term = newTerm;
         votedFor = newVotedFor;
         blank = isBlank;
@@ -185,19 +187,19 @@ final class LogState {
      * Notes that entries behind the last one are lost. This member may have acknowledged them, so it is blank, as if
      * its disk had been wiped.
      */
-    void loseEntries() {
+    public void loseEntries() {
         blank = true;
         lostEntries = true;
     }
 
     /** Notes that the data directory is an older copy: what the member has promised since does not stand in it. */
-    void becomeCopy() {
+    public void becomeCopy() {
         blank = true;
         copy = true;
     }
 
     /** Raises the commit watermark. */
-    void commit(final long index) {
+    public void commit(final long index) {
         if (index > commitIndex) {
             reachBoundary(index);
             commitIndex = index;
@@ -213,38 +215,38 @@ final class LogState {
         }
     }
 
-    EntryIndex entries() {
+    public EntryIndex entries() {
         return entries;
     }
 
-    TermIndex terms() {
+    public TermIndex terms() {
         return terms;
     }
 
-    IndexList nonClients() {
+    public IndexList nonClients() {
         return nonClients;
     }
 
     /** What is known of each file. */
-    LogFiles files() {
+    public LogFiles files() {
         return files;
     }
 
     /** Where the newest file begins. */
-    FileBoundary boundary() {
+    public FileBoundary boundary() {
         return boundary;
     }
 
-    FeatureLevel level() {
+    public FeatureLevel level() {
         return machine.level();
     }
 
-    TrimPoint trimmedBefore() {
+    public TrimPoint trimmedBefore() {
         return machine.trimPoint();
     }
 
     /** Index of the entry before the first one that is there; 0 if the log has all. */
-    long baseIndex() {
+    public long baseIndex() {
         return terms.baseIndex();
     }
 
@@ -267,39 +269,39 @@ final class LogState {
         return firstClientTimestampInFile;
     }
 
-    long lastIndex() {
+    public long lastIndex() {
         return terms.lastIndex();
     }
 
-    long lastTerm() {
+    public long lastTerm() {
         return terms.lastTerm();
     }
 
-    long term() {
+    public long term() {
         return term;
     }
 
-    int votedFor() {
+    public int votedFor() {
         return votedFor;
     }
 
     /** Whether the log began empty, or lost entries, and no leader has brought it up to date since. */
-    boolean isBlank() {
+    public boolean isBlank() {
         return blank;
     }
 
     /** Whether the log lost entries, and no leader has brought it up to date since. */
-    boolean hasLostEntries() {
+    public boolean hasLostEntries() {
         return lostEntries;
     }
 
     /** Whether the data directory was found to be an older copy, and no leader has brought the member up to date since. */
-    boolean isCopy() {
+    public boolean isCopy() {
         return copy;
     }
 
     /** A watermark: entries up to this index are committed, perhaps more. At most the last index. */
-    long commitIndex() {
+    public long commitIndex() {
         return commitIndex;
     }
 
@@ -309,12 +311,12 @@ final class LogState {
     }
 
     /** The identity in the newest {@code CLUSTER} entry, committed or not; null if there is none. */
-    ClusterIdentity cluster() {
+    public ClusterIdentity cluster() {
         return machine.cluster().latest();
     }
 
     /** Like {@link #cluster()}, but null until its entry is committed. */
-    ClusterIdentity committedCluster() {
+    public ClusterIdentity committedCluster() {
         return machine.cluster().committed();
     }
 }

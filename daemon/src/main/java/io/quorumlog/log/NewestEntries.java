@@ -1,6 +1,7 @@
 package io.quorumlog.log;
 
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.log.format.RecordStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,5 +1,7 @@
 package io.quorumlog.log;
 
+import io.quorumlog.log.format.RecordStream;
+
 /**
  * The result of recovery: the state that the records add up to, for one {@link ReplicaLog} to continue, and the
  * position where they {@linkplain #end() end}.
@@ -26,7 +28,7 @@ public final class RecoveredLog {
     private final boolean areIndexesRight;
     private final RecoveryReport report;
 
-    RecoveredLog(
+    public RecoveredLog(
             final LogState state,
             final long lastPosition,
             final long end,
@@ -64,22 +66,22 @@ public final class RecoveredLog {
     /**
      * The newest file that keeps records: appending goes on in it, or in the next one; {@link #NO_FILE} in a new log.
      */
-    int newestFile() {
+    public int newestFile() {
         return newestFile;
     }
 
     /** The file whose end is to be cut off; {@link #NO_FILE} if none. It is the {@link #newestFile()}. */
-    int cutFile() {
+    public int cutFile() {
         return cutFile;
     }
 
     /** Offset, counted as in a position, at which {@link #cutFile()} is to be cut. */
-    long cutOffset() {
+    public long cutOffset() {
         return cutOffset;
     }
 
     /** Files of which nothing is kept, in the order in which to delete them: newest first. A copy. */
-    int[] filesToDelete() {
+    public int[] filesToDelete() {
         return filesToDelete.clone();
     }
 
@@ -156,7 +158,7 @@ public final class RecoveredLog {
     }
 
     /** Hands over the state. Can be called once. */
-    LogState takeState() {
+    public LogState takeState() {
         if (state == null) {
             throw new IllegalStateException("a recovered log is gone on with once");
         }
@@ -166,7 +168,7 @@ public final class RecoveredLog {
     }
 
     /** Position of the last record kept; {@link RecordStream#NONE} if there is none. */
-    long lastPosition() {
+    public long lastPosition() {
         return lastPosition;
     }
 
@@ -176,7 +178,7 @@ public final class RecoveredLog {
     }
 
     /** Whether the last record kept is a {@code FILE_INDEX}, behind which only a new file may begin. */
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

@@ -2,6 +2,8 @@ package io.quorumlog.log;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
@@ -524,7 +526,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** Returns the members named by the {@code CLUSTER} entry, or null if there is none. */
-    Membership clusterMembers() {
+    public Membership clusterMembers() {
         return state.cluster() == null ? null : state.cluster().membership();
     }
 }

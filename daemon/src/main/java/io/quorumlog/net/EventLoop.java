@@ -5,6 +5,20 @@ import io.quorumlog.clock.ClusterClock;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.metrics.Figures;
 import io.quorumlog.metrics.Histogram;
+import io.quorumlog.net.client.ClientConnection;
+import io.quorumlog.net.client.ClientConnections;
+import io.quorumlog.net.client.ClientHeap;
+import io.quorumlog.net.client.DeadClientDetector;
+import io.quorumlog.net.client.SocketTable;
+import io.quorumlog.net.io.Acceptor;
+import io.quorumlog.net.io.NetLimits;
+import io.quorumlog.net.io.NetMemory;
+import io.quorumlog.net.io.NetSettings;
+import io.quorumlog.net.io.PendingWrites;
+import io.quorumlog.net.io.SelectionHandler;
+import io.quorumlog.net.io.TlsHandshaker;
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.net.peer.PeerLinks;
 import io.quorumlog.replica.PeerTransport;
 import io.quorumlog.replica.ReplicaPort;
 import java.io.IOException;
@@ -48,13 +62,13 @@ public final class EventLoop implements AutoCloseable {
     private final Acceptor peerAcceptor;
     private final Acceptor clientAcceptor;
     /** Where clients find out whether they speak TLS; null if none does. */
-    private final TlsGate clientGate;
+    private final TlsHandshaker clientGate;
 
     private final Consumer<SelectionKey> onSelected = this::onSelected;
     private final Histogram turns = new Histogram();
-    private final LoopQuestions questions;
+    private final StatsRequests questions;
 
-    private Ready[] ready = new Ready[64];
+    private SelectionHandler[] ready = new SelectionHandler[64];
     private int readyCount;
     private ReplicaPort replica;
     private ClockWatch clockWatch;
@@ -84,7 +98,7 @@ public final class EventLoop implements AutoCloseable {
         final NetDescriptors descriptors = NetDescriptors.of(settings.peers().size());
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
-        this.questions = new LoopQuestions(nanoClock, this::wakeUp);
+        this.questions = new StatsRequests(nanoClock, this::wakeUp);
         this.isSpinning = settings.spin();
         this.selector = Selector.open();
         this.helpers = new ThreadPoolExecutor(
@@ -94,11 +108,11 @@ public final class EventLoop implements AutoCloseable {
                 settings.nodeId(),
                 settings.peers().stream().mapToInt(NetSettings.Peer::id).toArray(),
                 links);
-        final VanishedClients vanished =
-                new VanishedClients(new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
+        final DeadClientDetector vanished = new DeadClientDetector(
+                new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
         this.clients = new ClientConnections(selector, writes, memory, vanished, nanoClock);
         this.clientGate =
-                settings.tls().clients() == TlsUse.OFF ? null : TlsGate.forClients(settings.tls(), this::wakeUp);
+                settings.tls().clients() == TlsMode.OFF ? null : TlsHandshaker.forClients(settings.tls(), this::wakeUp);
         this.peerAcceptor = new Acceptor(
                 "peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> null, () -> {});
         this.clientAcceptor = new Acceptor(
@@ -144,7 +158,7 @@ public final class EventLoop implements AutoCloseable {
         flusher = flushThread;
         final long nowNs = nanoClock.nanoTime();
         clusterClock.time(nowNs, wallClock.time());
-        clockWatch = new ClockWatch(clusterClock, target, new ClockLog(nanoClock));
+        clockWatch = new ClockWatch(clusterClock, target, new ClockLogger(nanoClock));
         links.start(target, clusterClock, nowNs);
         clients.start(target.sessions(), nowNs);
         if (clientGate != null) {
@@ -267,13 +281,13 @@ public final class EventLoop implements AutoCloseable {
         if (readyCount == ready.length) {
             ready = Arrays.copyOf(ready, 2 * readyCount);
         }
-        ready[readyCount++] = (Ready) key.attachment();
+        ready[readyCount++] = (SelectionHandler) key.attachment();
     }
 
     private int readAll(final long nowNs) {
         final int work = readyCount;
         for (int i = 0; i < readyCount; i++) {
-            final Ready next = ready[i];
+            final SelectionHandler next = ready[i];
             ready[i] = null;
             try {
                 next.onReady(nowNs);
@@ -285,7 +299,7 @@ public final class EventLoop implements AutoCloseable {
         links.readAtRest(nowNs);
         links.readHeld(nowNs);
         if (clientGate != null) {
-            for (TlsGate.Passed passed = clientGate.next(); passed != null; passed = clientGate.next()) {
+            for (TlsHandshaker.Passed passed = clientGate.next(); passed != null; passed = clientGate.next()) {
                 clients.onPassed(passed);
             }
         }

@@ -1,5 +1,6 @@
 package io.quorumlog.net;
 
+import io.quorumlog.net.io.Sockets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;

@@ -1,5 +1,7 @@
 package io.quorumlog.net;
 
+import io.quorumlog.net.io.NetLimits;
+import io.quorumlog.net.io.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

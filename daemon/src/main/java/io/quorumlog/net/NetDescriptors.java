@@ -1,6 +1,7 @@
 package io.quorumlog.net;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.quorumlog.net.io.NetLimits;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 

@@ -4,7 +4,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.Replica;
-import io.quorumlog.store.FlushThread;
+import io.quorumlog.store.directory.FlushThread;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

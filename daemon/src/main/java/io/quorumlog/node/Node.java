@@ -1,24 +1,33 @@
 package io.quorumlog.node;
 
-import io.quorumlog.store.NativeLibrary;
 import io.quorumlog.codec.peer.PeerLimits;
-import io.quorumlog.log.DamagedLogException;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.ListeningPorts;
-import io.quorumlog.net.TlsSettings;
+import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.monitor.NodeMetrics;
+import io.quorumlog.node.notice.DamageAdvice;
+import io.quorumlog.node.notice.InsecurePortWarnings;
+import io.quorumlog.node.notice.LoopbackCheck;
+import io.quorumlog.node.notice.OriginMessages;
+import io.quorumlog.node.notice.RetentionLogger;
+import io.quorumlog.node.notice.ScrubLogger;
+import io.quorumlog.node.process.ProcessExit;
+import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.Replica;
-import io.quorumlog.store.FirstStart;
-import io.quorumlog.store.FlushThread;
-import io.quorumlog.store.LogDirectory;
-import io.quorumlog.store.NoSpaceException;
-import io.quorumlog.store.OpenedLog;
 import io.quorumlog.store.ReserveMode;
-import io.quorumlog.store.Scrub;
+import io.quorumlog.store.directory.FirstStart;
+import io.quorumlog.store.directory.FlushThread;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.directory.Scrubber;
+import io.quorumlog.store.os.NativeLibrary;
+import io.quorumlog.store.os.NoSpaceException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -45,7 +54,7 @@ final class Node {
     private final NodeConfig config;
     private final NodeAssembly assembly;
     private final String version;
-    private final ProcessEnd end;
+    private final ProcessExit end;
     private final NodeMetrics metrics;
     private final Thread thread = new Thread(this::run, "event-loop");
     private final CountDownLatch hasStopped = new CountDownLatch(1);
@@ -56,10 +65,10 @@ final class Node {
 
     Node(
             final NodeConfig config,
-            final UsersWatch users,
+            final UsersWatcher users,
             final TlsSettings tls,
             final String version,
-            final ProcessEnd end) {
+            final ProcessExit end) {
         this.config = config;
 
         this.version = version;
@@ -87,7 +96,7 @@ final class Node {
         } else {
             LOG.info("stopped node={} before it had started", config.nodeId());
         }
-        end.quietly(ProcessEnd.STOPPED);
+        end.quietly(ProcessExit.STOPPED);
     }
 
     /** Returns the loop to stop, or null if it has not started, in which case it never will. */
@@ -149,7 +158,7 @@ final class Node {
                     config.dataDir(),
                     bindAddress.getHostAddress(),
                     assembly.durability());
-            OpenPorts.warn(config, bindAddress);
+            InsecurePortWarnings.warn(config, bindAddress);
             LoopbackCheck.begin(config, bindAddress);
             if (config.isDataExpected()) {
                 FirstStart.check(config.dataDir());
@@ -158,10 +167,13 @@ final class Node {
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve);
-                    Scrub scrub = new Scrub(
+                    Scrubber scrub = new Scrubber(
                             opened,
                             identity,
-                            new ScrubLog(opened, metrics, config.cluster().membership().size()));
+                            new ScrubLogger(
+                                    opened,
+                                    metrics,
+                                    config.cluster().membership().size()));
                     TraceFile trace = assembly.openTrace()) {
                 FirstStart.done(config.dataDir());
                 LOG.info(opened.recovered().report().summary());
@@ -184,7 +196,8 @@ final class Node {
                 LOG.warn(repaired);
             }
             RetentionLogger.onStart(config, log, opened.disk());
-            final String believed = OriginText.of(opened, config.cluster().membership().size());
+            final String believed =
+                    OriginMessages.of(opened, config.cluster().membership().size());
             if (believed != null) {
                 LOG.info(believed);
             }

@@ -4,17 +4,25 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.Flusher;
 import io.quorumlog.net.ListeningPorts;
-import io.quorumlog.net.NetSettings;
-import io.quorumlog.net.TlsSettings;
+import io.quorumlog.net.io.NetSettings;
+import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.node.config.HostPort;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.monitor.MetricsWriter;
+import io.quorumlog.node.monitor.NodeMetrics;
+import io.quorumlog.node.notice.AuditLogger;
+import io.quorumlog.node.notice.BlankStateLogger;
+import io.quorumlog.node.notice.EntrySizeLogger;
+import io.quorumlog.node.notice.RoleLogger;
+import io.quorumlog.node.notice.RoundTripLogger;
+import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.store.FlushThread;
-import io.quorumlog.store.OpenedLog;
+import io.quorumlog.store.directory.FlushThread;
+import io.quorumlog.store.directory.OpenedLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemEpochClock;
@@ -23,14 +31,14 @@ import org.agrona.concurrent.SystemNanoClock;
 /** Creates a node's components from its configuration, and wires them together. */
 final class NodeAssembly {
     private final NodeConfig config;
-    private final UsersWatch users;
+    private final UsersWatcher users;
     private final TlsSettings tls;
     private final String version;
     private final NodeMetrics metrics;
 
     NodeAssembly(
             final NodeConfig config,
-            final UsersWatch users,
+            final UsersWatcher users,
             final TlsSettings tls,
             final String version,
             final NodeMetrics metrics) {
@@ -65,10 +73,10 @@ final class NodeAssembly {
                         new PeersFile(config.dataDir()),
                         users,
                         new MetricsWriter(metrics::text, events::wakeUp),
-                        new RoleLog(),
-                        new BlanknessLog(log),
-                        new SizeLog(config.maxEntryBytes()),
-                        new DistanceLog(config.electionTimeoutMs()),
+                        new RoleLogger(),
+                        new BlankStateLogger(log),
+                        new EntrySizeLogger(config.maxEntryBytes()),
+                        new RoundTripLogger(config.electionTimeoutMs()),
                         new AuditLogger()),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());
@@ -113,7 +121,8 @@ final class NodeAssembly {
     private NetSettings netSettings(final InetAddress bindAddress) {
         return new NetSettings(
                 config.nodeId(),
-config.cluster().membership(), this::peer,
+                config.cluster().membership(),
+                this::peer,
                 bindAddress,
                 config.isBindNamed() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
@@ -131,7 +140,8 @@ config.cluster().membership(), this::peer,
     private ReplicaConfig replicaConfig(final SecureRandom random) {
         return new ReplicaConfig(
                 config.nodeId(),
-config.cluster().membership(), config.cluster(),
+                config.cluster().membership(),
+                config.cluster(),
                 TimeUnit.MILLISECONDS.toNanos(config.heartbeatMs()),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
                 ReplicaConfig.LONGEST_CAMPAIGN_NS,

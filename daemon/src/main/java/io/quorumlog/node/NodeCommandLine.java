@@ -1,17 +1,13 @@
 package io.quorumlog.node;
 
-import io.quorumlog.auth.AccessPolicy;
-import io.quorumlog.codec.record.Level;
-import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.text.Spelling;
-import io.quorumlog.net.TlsUse;
-import io.quorumlog.replica.ReplicaConfig;
-import io.quorumlog.tls.TlsFiles;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.config.Setting;
+import io.quorumlog.node.config.SettingsReader;
+import io.quorumlog.node.offline.OfflineFlags;
+import io.quorumlog.node.offline.OfflineTask;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;

@@ -3,11 +3,18 @@ package io.quorumlog.node;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.net.EventLoop;
+import io.quorumlog.node.monitor.MetricsWriter;
+import io.quorumlog.node.notice.AuditLogger;
+import io.quorumlog.node.notice.BlankStateLogger;
+import io.quorumlog.node.notice.EntrySizeLogger;
+import io.quorumlog.node.notice.RoleLogger;
+import io.quorumlog.node.notice.RoundTripLogger;
+import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.KnownPeers;
-import io.quorumlog.replica.Surroundings;
+import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.status.PendingText;
-import io.quorumlog.store.FlushThread;
+import io.quorumlog.store.directory.FlushThread;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.SystemEpochMicroClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -21,14 +28,14 @@ record NodeEnvironment(
         DiskSpace diskSpace,
         Runnable stopForFullDisk,
         PeersFile peers,
-        UsersWatch users,
+        UsersWatcher users,
         MetricsWriter metricsWriter,
-        RoleLog roles,
-        BlanknessLog blankness,
-        SizeLog sizes,
-        DistanceLog distances,
+        RoleLogger roles,
+        BlankStateLogger blankness,
+        EntrySizeLogger sizes,
+        RoundTripLogger distances,
         AuditLogger audit)
-        implements Surroundings {
+        implements ReplicaEnvironment {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEnvironment.class);
     private static final EpochMicroClock MICROS = new SystemEpochMicroClock();
 

@@ -1,7 +1,16 @@
 package io.quorumlog.node;
 
-import io.quorumlog.log.StorageException;
-import io.quorumlog.net.TlsSettings;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.config.UnknownVariables;
+import io.quorumlog.node.offline.OfflineTask;
+import io.quorumlog.node.process.ProcessExit;
+import io.quorumlog.node.process.StandardError;
+import io.quorumlog.node.process.StandardOutput;
+import io.quorumlog.node.security.CertificateWatcher;
+import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.store.ChronicleFlags;
 import java.security.Security;
 import java.util.Locale;
@@ -17,7 +26,7 @@ public final class NodeMain {
     /** @param arguments the settings, as {@code --help} lists them */
     public static void main(final String[] arguments) {
         final StopSignal stopSignal = StopSignal.install();
-        final ProcessEnd end = new ProcessEnd(StandardError.install());
+        final ProcessExit end = new ProcessExit(StandardError.install());
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> end.withThrowable(thrown));
         // We print and parse the same in every country and time zone, and Java need not load its data about them.
         Locale.setDefault(Locale.ROOT);
@@ -35,40 +44,41 @@ public final class NodeMain {
         // A node has one certificate and no use for SNI. Java would fail the handshake for a name with an underscore.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
 
-        final NodeCommandLine.Parsed parsed = orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), end);
+        final NodeCommandLine.Parsed parsed =
+                orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), end);
         if (parsed.text() != null) {
             StandardOutput.print(output -> output.write(parsed.text()), end);
-            end.quietly(ProcessEnd.STOPPED);
+            end.quietly(ProcessExit.STOPPED);
         }
         if (parsed.offline() != null) {
             stopSignal.uninstall();
             lookOffline(parsed.offline(), end);
         }
-        UnreadVariables.in(System.getenv()).forEach(LoggerFactory.getLogger(NodeMain.class)::warn);
+        UnknownVariables.in(System.getenv()).forEach(LoggerFactory.getLogger(NodeMain.class)::warn);
         final NodeConfig config = parsed.config();
-        final UsersWatch users = orEnd(() -> UsersWatch.begin(config.clients()), end);
-        final TlsSettings tls = orEnd(() -> CertificateWatch.begin(config.tls(), config.self()), end);
+        final UsersWatcher users = orEnd(() -> UsersWatcher.begin(config.clients()), end);
+        final TlsSettings tls = orEnd(() -> CertificateWatcher.begin(config.tls(), config.self()), end);
         final Node node = new Node(config, users, tls, version(), end);
         stopSignal.stops(node);
         node.start();
     }
 
-    private static <T> T orEnd(final Supplier<T> task, final ProcessEnd end) {
+    private static <T> T orEnd(final Supplier<T> task, final ProcessExit end) {
         try {
             return task.get();
         } catch (final ConfigException e) {
-            end.withLine(ProcessEnd.WRONG_SETTING, e.getMessage());
+            end.withLine(ProcessExit.WRONG_SETTING, e.getMessage());
             throw e;
         }
     }
 
     /** Does not return. */
-    private static void lookOffline(final OfflineTask task, final ProcessEnd end) {
+    private static void lookOffline(final OfflineTask task, final ProcessExit end) {
         try {
             StandardOutput.print(task::run, end);
-            end.quietly(ProcessEnd.STOPPED);
+            end.quietly(ProcessExit.STOPPED);
         } catch (final StorageException e) {
-            end.withLine(ProcessEnd.FAILED, Node.inDirectory(task.dataDir(), e.getMessage()));
+            end.withLine(ProcessExit.FAILED, Node.inDirectory(task.dataDir(), e.getMessage()));
         }
     }
 

@@ -3,6 +3,11 @@ package io.quorumlog.node;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.HttpPort;
 import io.quorumlog.net.ListeningPorts;
+import io.quorumlog.node.config.ClusterSpec;
+import io.quorumlog.node.config.HostPort;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.monitor.HttpEndpoints;
+import io.quorumlog.node.monitor.NodeMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +76,7 @@ final class NodePorts {
             HttpPort.open(
                     new InetSocketAddress(address, http.port()),
                     events.helpers(),
-                    new HttpAnswers(metrics, config.electionTimeoutMs()));
+                    new HttpEndpoints(metrics, config.electionTimeoutMs()));
         } catch (final UnknownHostException e) {
             LOG.warn("can't listen on http port {}: its host has no address; this node goes on without it", http);
         } catch (final IOException e) {

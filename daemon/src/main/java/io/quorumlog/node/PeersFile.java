@@ -1,6 +1,6 @@
 package io.quorumlog.node;
 
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.store.AtomicFile;

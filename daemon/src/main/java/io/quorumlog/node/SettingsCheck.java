@@ -1,22 +1,26 @@
 package io.quorumlog.node;
 
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.config.UnknownVariables;
+import io.quorumlog.node.process.ProcessExit;
+
 /**
  * Checks the settings in the environment for {@code scripts/cluster}, without starting a node. The only argument is
  * the member list. Misspelled settings are reported on standard error. An invalid one is reported on standard output,
- * with exit status {@link ProcessEnd#WRONG_SETTING}.
+ * with exit status {@link ProcessExit#WRONG_SETTING}.
  */
 final class SettingsCheck {
     private SettingsCheck() {}
 
     public static void main(final String[] arguments) {
-        UnreadVariables.in(System.getenv()).forEach(line -> System.err.println("cluster: " + line));
+        UnknownVariables.in(System.getenv()).forEach(line -> System.err.println("cluster: " + line));
         try {
             // This ID and directory are always valid, so only the user's settings can fail.
             final String[] flags = {"--node-id", "1", "--cluster", arguments[0], "--data-dir", "."};
             NodeCommandLine.parse(flags, System.getenv(), "");
         } catch (final ConfigException e) {
             System.out.println(e.getMessage());
-            System.exit(ProcessEnd.WRONG_SETTING);
+            System.exit(ProcessExit.WRONG_SETTING);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.quorumlog.node;
 
+import io.quorumlog.node.process.ProcessExit;
+
 /**
  * Answers SIGTERM and SIGINT: the node stops, and the process ends with status 0. This is the first thing that the
  * process makes, before there is a node, because until then the JVM answers the signals itself, with another status.
@@ -41,7 +43,7 @@ final class StopSignal extends Thread {
         final Node running = node();
         if (running == null) {
             // Nothing has been opened or said yet.
-            Runtime.getRuntime().halt(ProcessEnd.STOPPED);
+            Runtime.getRuntime().halt(ProcessExit.STOPPED);
         } else {
             running.stop();
         }

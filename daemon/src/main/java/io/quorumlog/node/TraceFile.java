@@ -4,8 +4,9 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorumlog.node.config.Setting;
 import io.quorumlog.replica.TraceOutput;
-import io.quorumlog.store.IoReason;
+import io.quorumlog.store.os.IoErrors;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -55,7 +56,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
             // the file.
             return;
         } catch (final IOException e) {
-            throw new IOException(IoReason.ofMaking(path, Setting.TRACE.settingName(), e), e);
+            throw new IOException(IoErrors.ofMaking(path, Setting.TRACE.settingName(), e), e);
         }
     }
 

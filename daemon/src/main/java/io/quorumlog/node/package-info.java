@@ -1,6 +1,6 @@
 /**
  * The process: settings, wiring, start and stop. {@link io.quorumlog.node.NodeMain} is where it begins. Flags and
- * environment become a {@link io.quorumlog.node.NodeConfig}, which is checked as a whole before anything is opened.
+ * environment become a {@link io.quorumlog.node.config.NodeConfig}, which is checked as a whole before anything is opened.
  * {@code Node} joins the pieces of all other packages and knows the order in which they start and stop.
  *
  * <p>Only this package ends the process. Exit status 0: asked to stop; 1: can't start or can't go on; 2: a setting is

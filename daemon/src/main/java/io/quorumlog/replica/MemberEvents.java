@@ -15,7 +15,7 @@ public final class MemberEvents {
 
     private final int memberId;
     private final ReplicaLog log;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final RecentEvents recent = new RecentEvents();
 
     private RoleKind role = RoleKind.FOLLOWER;
@@ -32,7 +32,7 @@ public final class MemberEvents {
     private boolean isPreVote;
     private boolean isWithheld;
 
-    MemberEvents(final int memberId, final ReplicaLog log, final Surroundings surroundings) {
+    MemberEvents(final int memberId, final ReplicaLog log, final ReplicaEnvironment surroundings) {
         this.memberId = memberId;
         this.log = log;
         this.surroundings = surroundings;

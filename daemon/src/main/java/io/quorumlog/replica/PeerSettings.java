@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  */
 final class PeerSettings {
     private final ReplicaConfig config;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final Map<Integer, Integer> levels = new TreeMap<>();
     private final Map<Integer, Retained> retention = new TreeMap<>();
     private boolean isNewCluster;
@@ -23,7 +23,7 @@ final class PeerSettings {
     private int lowestLevel;
     private int version;
 
-    PeerSettings(final ReplicaConfig config, final ReplicaLog log, final Surroundings surroundings) {
+    PeerSettings(final ReplicaConfig config, final ReplicaLog log, final ReplicaEnvironment surroundings) {
         this.config = config;
         this.surroundings = surroundings;
         saved = surroundings.knownPeers();
@@ -60,7 +60,8 @@ final class PeerSettings {
         version++;
         mostGenerous = retention.values().stream().reduce(config.retention(), Retained::mostGenerous);
         lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
-        unknownMember = config.membership().ids()
+        unknownMember = config.membership()
+                .ids()
                 .filter(id -> isPeer(id) && !retention.containsKey(id))
                 .findFirst()
                 .orElse(0);

@@ -48,10 +48,10 @@ public final class Replica implements ReplicaPort {
     private final CoreTrace trace;
     private final MemberEvents events;
     private final Raft raft;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final ReplicaCommands commands;
     private final Sessions sessions;
-    private final ReplicaMeasures measures;
+    private final ReplicaMetrics measures;
     private final PeerSettings peers;
     private final Levels levels;
     private final Retention retention;
@@ -76,7 +76,7 @@ public final class Replica implements ReplicaPort {
             final ReplicaLog log,
             final PeerTransport transport,
             final ElectionTimeouts timeouts,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final TraceOutput traceOutput,
             final long nowNs) {
         this.config = config;
@@ -122,7 +122,7 @@ public final class Replica implements ReplicaPort {
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.guard());
         status.sessions(sessions);
-        measures = new ReplicaMeasures(config, raft);
+        measures = new ReplicaMetrics(config, raft);
     }
 
     // Inputs.

@@ -22,7 +22,7 @@ final class ReplicaCommands implements ReplicatedLog {
     private final ReplicaLog log;
     private final Raft raft;
     private final CoreTrace trace;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final RecentEvents events;
     private final Levels levels;
     private final Retention retention;
@@ -35,7 +35,7 @@ final class ReplicaCommands implements ReplicatedLog {
             final ReplicaLog log,
             final Raft raft,
             final CoreTrace trace,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final RecentEvents events,
             final Levels levels,
             final Retention retention,

@@ -2,7 +2,6 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.raft.Membership;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -16,7 +16,7 @@ import org.agrona.MutableDirectBuffer;
 final class ReplicaEffects implements RaftEffects {
     private final ReplicaLog log;
     private final PeerTransport transport;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final MemberEvents events;
     private final Levels levels;
     private final DiskPressure disks;
@@ -29,7 +29,7 @@ final class ReplicaEffects implements RaftEffects {
     ReplicaEffects(
             final ReplicaLog log,
             final PeerTransport transport,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final MemberEvents events,
             final Levels levels,
             final DiskPressure disks,

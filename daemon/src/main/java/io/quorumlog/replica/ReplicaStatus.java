@@ -3,10 +3,10 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
@@ -21,7 +21,7 @@ final class ReplicaStatus {
     private final ReplicaConfig config;
     private final ReplicaLog log;
     private final Raft raft;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final Levels levels;
     private final Retention retention;
     private final TrimmedFiles trimmedFiles;
@@ -36,7 +36,7 @@ final class ReplicaStatus {
             final ReplicaConfig config,
             final ReplicaLog log,
             final Raft raft,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final Levels levels,
             final Retention retention,
             final TrimmedFiles trimmedFiles,
@@ -165,7 +165,7 @@ final class ReplicaStatus {
     private List<NodeStatus.Member> members(final long connected, final long nowNs) {
         final List<NodeStatus.Member> all = new ArrayList<>();
         for (int slot = 0; slot < config.membership().size(); slot++) {
- final int id = config.membership().id(slot);
+            final int id = config.membership().id(slot);
             all.add(new NodeStatus.Member(
                     id,
                     config.addresses().peerAddress(id),

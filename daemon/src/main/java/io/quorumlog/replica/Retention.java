@@ -35,7 +35,7 @@ final class Retention {
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final PeerSettings peers;
     private final DiskPressure disks;
     private final TrimHistory history;
@@ -54,7 +54,7 @@ final class Retention {
     Retention(
             final ReplicaConfig config,
             final ReplicaLog log,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final PeerSettings peers,
             final TrimHistory history,
             final long nowNs) {

@@ -17,7 +17,7 @@ final class RetentionWarnings {
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final PeerSettings peers;
     private final Levels levels;
     private final Retention retention;
@@ -30,7 +30,7 @@ final class RetentionWarnings {
     RetentionWarnings(
             final ReplicaConfig config,
             final ReplicaLog log,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final PeerSettings peers,
             final Levels levels,
             final Retention retention,

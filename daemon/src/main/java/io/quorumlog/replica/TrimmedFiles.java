@@ -24,7 +24,7 @@ final class TrimmedFiles {
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
-    private final Surroundings surroundings;
+    private final ReplicaEnvironment surroundings;
     private final DiskPressure disks;
     private long waitsSinceNs = NOT_WAITING;
     private long readSinceNs;
@@ -33,7 +33,7 @@ final class TrimmedFiles {
     TrimmedFiles(
             final ReplicaConfig config,
             final ReplicaLog log,
-            final Surroundings surroundings,
+            final ReplicaEnvironment surroundings,
             final DiskPressure disks) {
         this.config = config;
         this.log = log;

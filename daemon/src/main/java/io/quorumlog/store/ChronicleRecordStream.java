@@ -4,9 +4,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.DiskSpace;
-import io.quorumlog.log.RecordStream;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.store.os.IoErrors;
 import java.nio.file.Path;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.queue.ExcerptAppender;
@@ -19,20 +20,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The stream of records on Chronicle Queue files. Chronicle makes the files, and goes from one to the next. A record is
- * a document of its own. It goes into the {@linkplain FileImage image} of the current file, which is written into the
+ * a document of its own. It goes into the {@linkplain WriteBuffer image} of the current file, which is written into the
  * file before a flush. Reads use the image too. What it does not hold never changes, and is read with
  * {@link ClosedFiles}. No Chronicle tailer reads anything. Nothing is allocated per append or read.
  *
  * <p>On the loop's thread only, from construction on (Chronicle checks), except for {@link #write} and
  * {@link #zeroAhead}.
  */
-final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
+public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
     private final Path directory;
     private final LogSpace space;
-    private final FlushedNote flushedNote;
+    private final FlushMarker flushedNote;
     private final DirectoryWatch watch;
     private final ClosedFiles closedFiles;
-    private final FileImage image;
+    private final WriteBuffer image;
     private final UnsafeBuffer buffer;
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
@@ -47,10 +48,10 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
      * @param currentFile number of the newest file, or of the first to be made
      * @param end where the newest file's records end, or 0 if it is to be made
      */
-    ChronicleRecordStream(
+    public ChronicleRecordStream(
             final Path directory,
             final LogSpace space,
-            final FlushedNote flushedNote,
+            final FlushMarker flushedNote,
             final DirectoryWatch watch,
             final int currentFile,
             final long end) {
@@ -60,7 +61,7 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
         this.watch = watch;
         this.currentFile = currentFile;
         closedFiles = new ClosedFiles(directory);
-        image = new FileImage(directory);
+        image = new WriteBuffer(directory);
         buffer = image.buffer();
         SingleChronicleQueue opened = null;
         try {
@@ -86,7 +87,7 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
             throw t instanceof StorageException
                     ? (StorageException) t
                     : new StorageException(
-                            "data directory " + directory + ": Chronicle Queue cannot open it: " + IoReason.beneath(t),
+                            "data directory " + directory + ": Chronicle Queue cannot open it: " + IoErrors.beneath(t),
                             t);
         }
     }
@@ -150,20 +151,20 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
      *
      * @return how many bytes that was
      */
-    long write() {
+    public long write() {
         return image.write();
     }
 
     /** Lets the flush thread keep the page cache for the newest records. */
-    CachedPages cachedPages() {
-        return new CachedPages(directory, currentFile, CachedPages.KEPT_BYTES);
+    public PageCacheLimiter cachedPages() {
+        return new PageCacheLimiter(directory, currentFile, PageCacheLimiter.KEPT_BYTES);
     }
 
     /**
      * Writes zeros ahead of the log after a flush, to make the next ones cheaper ({@link ZeroedSpace}). On the flush
      * thread.
      */
-    void zeroAhead(final long flushedBytes) {
+    public void zeroAhead(final long flushedBytes) {
         image.zeroAhead(flushedBytes, space);
     }
 
@@ -239,7 +240,7 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
         } catch (final StorageException e) {
             throw e;
         } catch (final Throwable t) {
-            throw new StorageException(fileName(currentFile) + ": cannot be begun: " + IoReason.beneath(t), t);
+            throw new StorageException(fileName(currentFile) + ": cannot be begun: " + IoErrors.beneath(t), t);
         }
     }
 
@@ -333,19 +334,19 @@ final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoClosea
     }
 
     /** Position of the last hard state that this process has appended; {@link #NONE} before the first. Any thread. */
-    long lastHardState() {
+    public long lastHardState() {
         return lastHardState;
     }
 
-    FlushedNote flushedNote() {
+    public FlushMarker flushedNote() {
         return flushedNote;
     }
 
-    DirectoryWatch watch() {
+    public DirectoryWatch watch() {
         return watch;
     }
 
-    LogSpace space() {
+    public LogSpace space() {
         return space;
     }
 

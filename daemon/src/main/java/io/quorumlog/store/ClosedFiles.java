@@ -3,8 +3,10 @@ package io.quorumlog.store;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.log.DamagedLogException;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.store.os.AdvisedFile;
+import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads records that no longer change: those in the files before the current one, and those in the current file before
- * the {@link FileImage}. They are read into a few buffers. Mapped files would count as this process' memory, gigabytes
+ * the {@link WriteBuffer}. They are read into a few buffers. Mapped files would count as this process' memory, gigabytes
  * of it.
  *
  * <p>A buffer begins where its first reader wanted to read, so a sequential reader fills one after another. The buffer
@@ -30,8 +32,8 @@ final class ClosedFiles implements AutoCloseable {
     private static final int NO_FILE = -1;
 
     private final Path directory;
-    private final LastUsed<OpenFile> openFiles = new LastUsed<>(new OpenFile[MAX_OPEN_FILES]);
-    private final LastUsed<Window> windows;
+    private final LruList<OpenFile> openFiles = new LruList<>(new OpenFile[MAX_OPEN_FILES]);
+    private final LruList<Window> windows;
     private final Window largeWindow = new Window();
     private final ReadAhead readAhead = new ReadAhead();
 
@@ -39,10 +41,10 @@ final class ClosedFiles implements AutoCloseable {
         this.directory = directory;
         final Window[] empty = new Window[MAX_BUFFERS];
         Arrays.setAll(empty, i -> new Window());
-        windows = new LastUsed<>(empty);
+        windows = new LruList<>(empty);
     }
 
-    /** See {@link io.quorumlog.log.RecordStream#wrap}. */
+    /** See {@link io.quorumlog.log.format.RecordStream#wrap}. */
     void wrap(final int file, final long offset, final UnsafeBuffer view) {
         final Window head = windowOn(file, offset, LogRecord.HEADER_LENGTH);
         final int length = checkedLength(head, file, offset);
@@ -50,7 +52,7 @@ final class ClosedFiles implements AutoCloseable {
         whole.wrap(offset, length, view);
     }
 
-    /** See {@link io.quorumlog.log.RecordStream#wrapHeader}. */
+    /** See {@link io.quorumlog.log.format.RecordStream#wrapHeader}. */
     void wrapHeader(final int file, final long offset, final UnsafeBuffer view) {
         final Window head = windowOn(file, offset, LogRecord.HEADER_LENGTH);
         checkedLength(head, file, offset);
@@ -146,7 +148,7 @@ final class ClosedFiles implements AutoCloseable {
             readAhead.beforeRead(open.advised, file, start, wanted);
             window.fill(open.channel, file, start, wanted);
         } catch (final IOException e) {
-            throw new DamagedLogException(FileCycle.fileName(file) + ": cannot be read: " + IoReason.of(e), e);
+            throw new DamagedLogException(FileCycle.fileName(file) + ": cannot be read: " + IoErrors.of(e), e);
         }
         return window;
     }
@@ -163,7 +165,7 @@ final class ClosedFiles implements AutoCloseable {
             openFiles.replaceNewest(open);
             return open;
         } catch (final IOException e) {
-            throw new StorageException(FileCycle.fileName(file) + ": cannot be opened: " + IoReason.of(e), e);
+            throw new StorageException(FileCycle.fileName(file) + ": cannot be opened: " + IoErrors.of(e), e);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.quorumlog.store;
 
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.store.os.FileIdentity;
+import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -10,13 +12,13 @@ import org.agrona.CloseHelper;
  * they are moved, deleted or replaced, the open files keep accepting entries that no later start can read. So this is
  * checked before every acknowledgement. Thread-safe.
  */
-final class DirectoryWatch implements AutoCloseable {
+public final class DirectoryWatch implements AutoCloseable {
     private final Path directory;
     private FileIdentity lock;
     private FileIdentity logFile;
 
     /** @param lockKey the lock file's {@linkplain FileIdentity#keyOf key} when it was locked */
-    DirectoryWatch(final Path directory, final Object lockKey) {
+    public DirectoryWatch(final Path directory, final Object lockKey) {
         this.directory = directory;
         try {
             lock = new FileIdentity(directory.resolve(StoreLayout.LOCK_NAME), lockKey);
@@ -38,7 +40,7 @@ final class DirectoryWatch implements AutoCloseable {
     }
 
     /** @throws StorageException if a path no longer leads to the open file */
-    synchronized void check() {
+    public synchronized void check() {
         if (lock == null) {
             throw lost("it is closed", null);
         }
@@ -60,7 +62,7 @@ final class DirectoryWatch implements AutoCloseable {
 
     private StorageException gone(final Object name, final IOException e) {
         return lost(
-                "its file " + name + " is gone (" + IoReason.of(e) + "), as if it had been moved, deleted or unmounted",
+                "its file " + name + " is gone (" + IoErrors.of(e) + "), as if it had been moved, deleted or unmounted",
                 e);
     }
 

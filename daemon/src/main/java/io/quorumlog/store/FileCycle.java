@@ -22,12 +22,12 @@ public final class FileCycle implements RollCycle {
     public static final FileCycle INSTANCE = new FileCycle();
 
     /** Number of a log's first file. */
-    static final int FIRST = 1;
+    public static final int FIRST = 1;
 
-    static final String SUFFIX = ".cq4";
+    public static final String SUFFIX = ".cq4";
 
     /** What names end with that only unfinished work has left. */
-    static final String DISCARDED = ".discard";
+    public static final String DISCARDED = ".discard";
 
     static final int CYCLE_MILLIS = 1000;
 
@@ -45,7 +45,7 @@ public final class FileCycle implements RollCycle {
     private FileCycle() {}
 
     /** Name of the file with a number. */
-    static String fileName(final int file) {
+    public static String fileName(final int file) {
         return NAME.format(Instant.ofEpochSecond(file)) + SUFFIX;
     }
 
@@ -63,7 +63,7 @@ public final class FileCycle implements RollCycle {
      * Whether a name is exactly that of a file with some number. A date that does not exist may be taken for another
      * day, and is no such name.
      */
-    static boolean isFileName(final String name) {
+    public static boolean isFileName(final String name) {
         if (!FILE_NAME.matcher(name).matches()) {
             return false;
         }
@@ -78,7 +78,7 @@ public final class FileCycle implements RollCycle {
     }
 
     /** Number of the file with a name. */
-    static int fileNumber(final String name) {
+    public static int fileNumber(final String name) {
         return (int) epochSecond(name);
     }
 

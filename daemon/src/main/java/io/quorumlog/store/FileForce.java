@@ -1,6 +1,7 @@
 package io.quorumlog.store;
 
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * that an error that the kernel has for it is reported here, and not to somebody else. One thread: the flush thread, or
  * at a start the one that opens the log.
  */
-final class FileForce implements Force, AutoCloseable {
+public final class FileForce implements Force, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileForce.class);
     private static final AtomicBoolean IS_SAID = new AtomicBoolean();
     private static final int NO_FILE = -1;
@@ -25,7 +26,7 @@ final class FileForce implements Force, AutoCloseable {
     private Path path;
     private int openFile = NO_FILE;
 
-    FileForce(final Path directory) {
+    public FileForce(final Path directory) {
         this.directory = directory;
     }
 
@@ -40,7 +41,7 @@ final class FileForce implements Force, AutoCloseable {
             }
             channel.force(false);
         } catch (final IOException e) {
-            throw new StorageException(path + ": flush failed: " + IoReason.of(e), e);
+            throw new StorageException(path + ": flush failed: " + IoErrors.of(e), e);
         }
     }
 
@@ -53,18 +54,18 @@ final class FileForce implements Force, AutoCloseable {
      * Forces the names in a directory to the disk. A folder that another machine shares may not be able to. It is used
      * all the same, with a warning, as other databases do.
      */
-    static void forceDirectory(final Path directory) {
+    public static void forceDirectory(final Path directory) {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         } catch (final IOException e) {
-            if (!IoReason.isNotOffered(e)) {
-                throw new StorageException(directory + ": flush failed: " + IoReason.of(e), e);
+            if (!IoErrors.isNotOffered(e)) {
+                throw new StorageException(directory + ": flush failed: " + IoErrors.of(e), e);
             }
             if (IS_SAID.compareAndSet(false, true)) {
                 LOG.warn(
                         "{}: its file system ({}) can't flush a directory: a power failure may take whole files of the log",
                         directory,
-                        IoReason.fileSystem(directory));
+                        IoErrors.fileSystem(directory));
             }
         }
     }

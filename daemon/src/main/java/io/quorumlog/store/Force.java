@@ -1,9 +1,9 @@
 package io.quorumlog.store;
 
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.StorageException;
 
 /** Syncs log files to disk. A failure is a {@link StorageException} that names the file and the error. */
-interface Force {
+public interface Force {
     /** Syncs a file's content. */
     void forceFile(int file);
 

@@ -1,5 +1,8 @@
 package io.quorumlog.store;
 
+import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.FreeSpace;
+import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * what can't wait, such as a vote, the loop reserves space itself. State that belongs together is one immutable object,
  * replaced under a lock.
  */
-final class LogSpace {
+public final class LogSpace {
     /**
      * Bytes kept free behind the last record. The end mark takes 8, and Chronicle stores a few when it begins to use a
      * file.
@@ -60,7 +63,7 @@ final class LogSpace {
      * @param oldest number of the oldest file
      * @param closedBytes bytes that it takes, and each one behind it, without the current one
      */
-    LogSpace(
+    public LogSpace(
             final Path directory,
             final SpaceReserve reserve,
             final long maxRecordBytes,
@@ -78,17 +81,17 @@ final class LogSpace {
      * Sets what is called, on the loop's thread, when space runs out soon. It wakes the thread that calls
      * {@link #maintain}.
      */
-    void onNeed(final Runnable action) {
+    public void onNeed(final Runnable action) {
         onNeed = action;
     }
 
     /** Number of the file that is appended to. */
-    int currentFile() {
+    public int currentFile() {
         return reservation.file;
     }
 
     /** Number of the oldest file that is not to be deleted. */
-    int oldestFile() {
+    public int oldestFile() {
         return oldFiles.oldest();
     }
 
@@ -103,23 +106,23 @@ final class LogSpace {
         return free;
     }
 
-    SpaceReserve reserve() {
+    public SpaceReserve reserve() {
         return reserve;
     }
 
     /** Whether files are being deleted. Once this is false, {@link #free()} includes their space. Any thread. */
-    boolean isDeleting() {
+    public boolean isDeleting() {
         return oldFiles.isDeletionDue();
     }
 
     /** Lets the files before this one go, between two flushes. On the loop's thread. */
-    void deleteBefore(final int file) {
+    public void deleteBefore(final int file) {
         oldFiles.deleteBefore(file);
         onNeed.run();
     }
 
     /** Where the current file's records end. */
-    long end() {
+    public long end() {
         return end.get();
     }
 
@@ -252,7 +255,7 @@ final class LogSpace {
      * @param usedEnd where its records end
      * @throws NoSpaceException if the disk is full
      */
-    void reserveFirst(final int file, final boolean prepared, final long usedEnd) {
+    public void reserveFirst(final int file, final boolean prepared, final long usedEnd) {
         reserve.allocate();
         withReserve(() -> allocateFirst(file, prepared, usedEnd));
         reserve.ensureSlack();
@@ -277,7 +280,7 @@ final class LogSpace {
      *
      * @throws NoSpaceException if the disk is full; what is reserved so far stays good
      */
-    boolean maintain() {
+    public boolean maintain() {
         boolean worked = cutClosedFiles();
         if (reservation.file != trimmedFile) {
             trimCurrent();
@@ -302,7 +305,7 @@ final class LogSpace {
      * Likewise, for what nobody waits for: takes a step to delete old files, if there are any that may go. It takes more
      * steps behind a large flush, or else such flushes would fill the disk faster than files go.
      */
-    boolean deleteSome(final long flushedBytes) {
+    public boolean deleteSome(final long flushedBytes) {
         final long most = 1 + 2 * flushedBytes / OldFiles.STEP_BYTES;
         int steps = 0;
         while (steps < most && oldFiles.deleteSome()) {
@@ -312,7 +315,7 @@ final class LogSpace {
     }
 
     /** Nanoseconds until there is work that needs no word from the loop. On the flush thread. */
-    long dueInNs() {
+    public long dueInNs() {
         return oldFiles.isDeletionDue() ? 0 : free.dueInNs();
     }
 
@@ -340,7 +343,7 @@ final class LogSpace {
     }
 
     /** Gives back what was reserved and not used. For a clean stop, after Chronicle has been closed. */
-    void releaseUnused() {
+    public void releaseUnused() {
         cutClosedFiles();
         files.trim(FileCycle.fileName(reservation.file), FileSpace.roundUp(end.get()));
         files.delete(FileCycle.preparedName(reservation.file + 1));

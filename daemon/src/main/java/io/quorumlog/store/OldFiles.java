@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.store.os.FileSpace;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 
@@ -11,9 +12,9 @@ import java.util.ArrayDeque;
  * deleted. A start must not take what is left of it for a damaged part of the log. So the file has another name by then,
  * by which a start knows that it may go ({@link LogDirectory}), and that name is on the disk.
  */
-final class OldFiles {
+public final class OldFiles {
     /** Bytes freed at a time. */
-    static final long STEP_BYTES = 8L * StoreLayout.MIB;
+    public static final long STEP_BYTES = 8L * StoreLayout.MIB;
 
     private static final long NOT_RENAMED = -1;
 

@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.store.os.AdvisedFile;
 import java.util.Arrays;
 
 /**
@@ -18,12 +19,12 @@ final class ReadAhead {
 
     private static final int MAX_WALKS = 64;
 
-    private final LastUsed<Walk> walks;
+    private final LruList<Walk> walks;
 
     ReadAhead() {
         final Walk[] none = new Walk[MAX_WALKS];
         Arrays.setAll(none, i -> new Walk());
-        walks = new LastUsed<>(none);
+        walks = new LruList<>(none);
     }
 
     /** Asks the disk for what will be read now. For a sequential reader, also asks for what comes next. */

@@ -1,5 +1,7 @@
 package io.quorumlog.store;
 
+import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 
 /**
@@ -7,7 +9,7 @@ import java.nio.file.Path;
  * appends while any of it is in use. A follower may use a part to catch up to the {@code TRIM} entry. Client entries
  * never get the rest, however often the node restarts. Thread-safe.
  */
-final class SpaceReserve {
+public final class SpaceReserve {
     static final String NAME = "RESERVE";
 
     private static final int UNITS = 5;
@@ -24,7 +26,7 @@ final class SpaceReserve {
     private final long unitBytes;
     private volatile long bytes;
 
-    SpaceReserve(final Path directory, final ReserveMode mode, final long maxRecordBytes) {
+    public SpaceReserve(final Path directory, final ReserveMode mode, final long maxRecordBytes) {
         this.directory = directory;
         this.mode = mode;
         files = new FileSpace(directory);
@@ -41,7 +43,7 @@ final class SpaceReserve {
         return bytes < UNITS * unitBytes;
     }
 
-    long missingBytes() {
+    public long missingBytes() {
         return Math.max(0, UNITS * unitBytes - bytes);
     }
 
@@ -93,7 +95,7 @@ final class SpaceReserve {
     }
 
     /** Frees space for small files if the disk has none. Needs no native code. */
-    void ensureSlack() {
+    public void ensureSlack() {
         if (directory.toFile().getUsableSpace() < SLACK_BYTES) {
             release(SLACK_BYTES);
         }

@@ -19,27 +19,27 @@ import java.util.HexFormat;
  * A document begins aligned to 4 bytes with a little-endian int: its length, with two bits of state that are clear for
  * a complete record. A record's offset, in a position, is that of the record itself, behind the int.
  */
-final class StoreFormat {
+public final class StoreFormat {
     /** Where the first document begins. */
-    static final int FIRST_DOCUMENT = 33040;
+    public static final int FIRST_DOCUMENT = 33040;
 
     /** Offset in the store header of the last document's place, a little-endian long. */
     static final int WRITE_POSITION = 64;
 
     /** Bytes of the int before a record. */
-    static final int DOCUMENT_HEADER_LENGTH = 4;
+    public static final int DOCUMENT_HEADER_LENGTH = 4;
 
     /** Offset of a file's first record. */
-    static final int FIRST_RECORD = FIRST_DOCUMENT + DOCUMENT_HEADER_LENGTH;
+    public static final int FIRST_RECORD = FIRST_DOCUMENT + DOCUMENT_HEADER_LENGTH;
 
     /** Stands where the next document would, in a file that was left by a roll. */
-    static final int END_OF_FILE = 0xC0000000;
+    public static final int END_OF_FILE = 0xC0000000;
 
     /** Stands behind {@link #END_OF_FILE}: the letters EOF. */
-    static final int END_OF_FILE_NAME = 0x464F45C3;
+    public static final int END_OF_FILE_NAME = 0x464F45C3;
 
     /** Bytes of both. */
-    static final int END_MARK_LENGTH = 8;
+    public static final int END_MARK_LENGTH = 8;
 
     private static final int ALIGNMENT_MASK = 3;
 
@@ -59,14 +59,14 @@ final class StoreFormat {
             "1c400040b905696e6465788f8f8f8f8d000800000000000001000000000000001081000000000000";
 
     /** Offset of the store header's own name. It stands behind an int whose bits Chronicle changes. */
-    static final int NAME_OFFSET = 4;
+    public static final int NAME_OFFSET = 4;
 
-    static final int NAME_LENGTH = 8;
+    public static final int NAME_LENGTH = 8;
 
     private StoreFormat() {}
 
     /** Rounds an offset up to where a document may begin. */
-    static long align(final long offset) {
+    public static long align(final long offset) {
         return offset + ALIGNMENT_MASK & ~(long) ALIGNMENT_MASK;
     }
 
@@ -74,7 +74,7 @@ final class StoreFormat {
      * Length of the record in a document that begins with this int; 0 if the int is not that of a complete record.
      * Metadata documents count as none, because our files have them only before the first record.
      */
-    static int recordLength(final int documentHeader) {
+    public static int recordLength(final int documentHeader) {
         return documentHeader < LogRecord.HEADER_LENGTH || documentHeader > StoreLayout.MAX_RECORD_BYTES
                 ? 0
                 : documentHeader;
@@ -85,7 +85,7 @@ final class StoreFormat {
      * record, because Chronicle finds later records by itself. So they can be written over whatever a crash or a bad
      * disk left there.
      */
-    static ByteBuffer storeHeader() {
+    public static ByteBuffer storeHeader() {
         final ByteBuffer header = ByteBuffer.allocate(FIRST_DOCUMENT);
         header.put(0, HexFormat.of().parseHex(STORE_HEADER));
         header.put(INDEX_OF_TABLES, HexFormat.of().parseHex(INDEX_OF_TABLES_HEADER));
@@ -100,7 +100,7 @@ final class StoreFormat {
      * @param begin the file's bytes to {@link #NAME_OFFSET} and {@link #NAME_LENGTH}; if the file is shorter, zeros
      *     fill it up
      */
-    static boolean isBegun(final ByteBuffer begin) {
+    public static boolean isBegun(final ByteBuffer begin) {
         final ByteBuffer header = storeHeader();
         for (int i = NAME_OFFSET; i < NAME_OFFSET + NAME_LENGTH; i++) {
             if (begin.get(i) != 0 && begin.get(i) != header.get(i)) {

@@ -5,18 +5,18 @@ import io.quorumlog.codec.record.LogRecord;
 /**
  * Sizes of files, and how much of the disk is reserved ahead of what is written.
  *
- * <p>A file is one block of Chronicle's and one {@linkplain FileImage image} of ours, so nothing in it moves in memory
+ * <p>A file is one block of Chronicle's and one {@linkplain WriteBuffer image} of ours, so nothing in it moves in memory
  * while it is the current file. Chronicle makes a file as long as its mapping: the block and a quarter more, in which
  * the last record may end. Only the reserved part is ever touched and takes room on the disk.
  */
-final class StoreLayout {
+public final class StoreLayout {
     /** The file that a node locks while it uses the directory. */
-    static final String LOCK_NAME = "LOCK";
+    public static final String LOCK_NAME = "LOCK";
 
-    static final int MIB = 1024 * 1024;
+    public static final int MIB = 1024 * 1024;
 
     /** Largest record that can be stored. */
-    static final int MAX_RECORD_BYTES = LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES;
+    public static final int MAX_RECORD_BYTES = LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES;
 
     /** Most bytes that the log may ask to keep free behind a record, for the records that close a file. */
     static final int MAX_RESERVE_BYTES = MIB;
@@ -25,7 +25,7 @@ final class StoreLayout {
      * Length at which a file is full. It is not larger, because a start scans the newest files. It is not smaller,
      * because each roll holds up the loop for milliseconds.
      */
-    static final int FILE_BYTES = 64 * MIB;
+    public static final int FILE_BYTES = 64 * MIB;
 
     /**
      * Length of the current file at which the next one is prepared. This is well before the file is full: the log takes

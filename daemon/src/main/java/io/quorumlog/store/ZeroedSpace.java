@@ -1,5 +1,6 @@
 package io.quorumlog.store;
 
+import io.quorumlog.store.os.FileSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,7 +25,7 @@ import org.agrona.concurrent.NanoClock;
  * as long as the others, on a file system with a journal.
  *
  * <p>Nothing depends on the zeros, and a failure to write them does no harm. Guarded by the lock of the
- * {@link FileImage}.
+ * {@link WriteBuffer}.
  */
 final class ZeroedSpace implements AutoCloseable {
     /**

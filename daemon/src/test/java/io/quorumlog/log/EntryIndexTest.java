@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.FileIndexRecord;
+import io.quorumlog.log.format.IndexList;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.TermIndex;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.log.format.RecordStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

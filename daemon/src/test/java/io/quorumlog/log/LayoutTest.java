@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,10 @@
 package io.quorumlog.log;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.StoredFiles;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

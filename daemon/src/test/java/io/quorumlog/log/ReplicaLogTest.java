@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;

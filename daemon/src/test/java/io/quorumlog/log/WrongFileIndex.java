@@ -3,6 +3,7 @@ package io.quorumlog.log;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.raft.Invariant;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.net.io.BufferPool;
+import io.quorumlog.net.io.Chunk;
+import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.session.SessionSettings;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;

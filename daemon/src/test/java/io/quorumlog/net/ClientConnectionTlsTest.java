@@ -1,6 +1,8 @@
 package io.quorumlog.net;
 
 import io.quorumlog.certificates.TestCertificates;
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.net.io.TlsSettings;
 import io.quorumlog.tls.TlsContext;
 import io.quorumlog.tls.TlsFiles;
 import java.io.IOException;
@@ -12,10 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** All that holds for a client's connection, over TLS. */
 @Tag("faults")
-final class ClientConnectionTlsTest extends ClientConnectionTest {
+public final class ClientConnectionTlsTest extends ClientConnectionTest {
     @BeforeAll
     static void speakTls(@TempDir final Path directory) throws IOException {
-        TestNode.tls = new TlsSettings(localContext(directory), TlsUse.ONLY, TlsUse.OFF);
+        TestNode.tls = new TlsSettings(localContext(directory), TlsMode.ONLY, TlsMode.OFF);
     }
 
     @AfterAll
@@ -24,7 +26,7 @@ final class ClientConnectionTlsTest extends ClientConnectionTest {
     }
 
     /** For a node and its clients, who know each other by the same certificate. */
-    static TlsContext localContext(final Path directory) throws IOException {
+    public static TlsContext localContext(final Path directory) throws IOException {
         final TestCertificates certificates = TestCertificates.in(directory);
         final TestCertificates.Pair node = certificates.local("node");
         return TlsContext.open(new TlsFiles(node.cert(), node.key(), certificates.ca()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.quorumlog.net.io.NetLimits;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;

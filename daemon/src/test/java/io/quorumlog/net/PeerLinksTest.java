@@ -17,6 +17,10 @@ import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.net.io.NetLimits;
+import io.quorumlog.net.io.NetSettings;
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.net.peer.PeerLink;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -902,7 +906,7 @@ class PeerLinksTest {
     private static void assertFewAttempts(final TestNode node) {
         final LogCapture capture = LogCapture.begin();
         // An attempt takes a second at most, but three with TLS.
-        final int seconds = TestNode.tls.peers() == TlsUse.OFF ? 2 : 4;
+        final int seconds = TestNode.tls.peers() == TlsMode.OFF ? 2 : 4;
         await().pollDelay(seconds, TimeUnit.SECONDS).atMost(TestNode.PATIENCE).until(() -> true);
         capture.close();
 

@@ -1,5 +1,7 @@
 package io.quorumlog.net;
 
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.net.io.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PeerLinksTlsTest extends PeerLinksTest {
     @BeforeAll
     static void speakTls(@TempDir final Path directory) throws IOException {
-        TestNode.tls = new TlsSettings(ClientConnectionTlsTest.localContext(directory), TlsUse.OFF, TlsUse.BOTH);
+        TestNode.tls = new TlsSettings(ClientConnectionTlsTest.localContext(directory), TlsMode.OFF, TlsMode.BOTH);
     }
 
     @AfterAll

@@ -1,12 +1,11 @@
 package io.quorumlog.net;
 
-import io.quorumlog.raft.Membership;
-import java.util.Map;
-import java.util.Arrays;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
 import static org.awaitility.Awaitility.await;
 
+import io.quorumlog.net.io.NetSettings;
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.net.io.TlsSettings;
+import io.quorumlog.raft.Membership;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,7 +13,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -22,16 +23,18 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** A loop with real sockets on 127.0.0.1, on a thread of its own, over a {@link FakeReplica}. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
     static final int MAX_ENTRY_BYTES = 1 << 20;
     static final long ELECTION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    public static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /**
      * How all nodes speak TLS that are made from now on. A test class that sets it runs another one's tests over TLS, and
@@ -65,11 +68,23 @@ final class TestNode implements AutoCloseable {
         this.id = id;
         final InetAddress address = InetAddress.getByName("127.0.0.1");
         ports = ListeningPorts.open(address, peerPort, 0);
-        final Map<Integer, NetSettings.Peer> byId = Arrays.stream(peers).collect(Collectors.toMap(NetSettings.Peer::id, peer -> peer));
-        final Membership membership = Membership.of(IntStream.concat(IntStream.of(id), Arrays.stream(peers).mapToInt(NetSettings.Peer::id)).toArray());
+        final Map<Integer, NetSettings.Peer> byId =
+                Arrays.stream(peers).collect(Collectors.toMap(NetSettings.Peer::id, peer -> peer));
+        final Membership membership = Membership.of(
+                IntStream.concat(IntStream.of(id), Arrays.stream(peers).mapToInt(NetSettings.Peer::id))
+                        .toArray());
         loop = new EventLoop(
                 new NetSettings(
-                        id, membership, byId::get, address, true, ELECTION_TIMEOUT_NS, MAX_ENTRY_BYTES, true, false, tls),
+                        id,
+                        membership,
+                        byId::get,
+                        address,
+                        true,
+                        ELECTION_TIMEOUT_NS,
+                        MAX_ENTRY_BYTES,
+                        true,
+                        false,
+                        tls),
                 ports,
                 clock,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);
@@ -136,7 +151,7 @@ final class TestNode implements AutoCloseable {
     /** Begins TLS on a client's socket, if the nodes speak it. */
     static Socket byTls(final Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
-        if (tls.clients() == TlsUse.OFF) {
+        if (tls.clients() == TlsMode.OFF) {
             return socket;
         }
         final SSLSocket encrypted = (SSLSocket)
@@ -147,7 +162,7 @@ final class TestNode implements AutoCloseable {
 
     /** So many clients, or with TLS an eighth of them: each costs this process two handshakes. */
     static int many(final int clients) {
-        return tls.clients() == TlsUse.OFF ? clients : clients / 8;
+        return tls.clients() == TlsMode.OFF ? clients : clients / 8;
     }
 
     Socket peerSocket() throws IOException {

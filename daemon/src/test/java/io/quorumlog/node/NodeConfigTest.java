@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.config.HostPort;
+import io.quorumlog.node.config.NodeConfig;
+import io.quorumlog.node.config.Setting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -276,7 +280,8 @@ final class NodeConfigTest {
                 "data-dir=a?: holds the control character U+000A, here shown as ?; take it away",
                 assertThrows(
                                 ConfigException.class,
-                                () -> NodeCommandLine.parse(new String[] {"--verify", "--data-dir", "a\n"}, Map.of(), "1"))
+                                () -> NodeCommandLine.parse(
+                                        new String[] {"--verify", "--data-dir", "a\n"}, Map.of(), "1"))
                         .getMessage());
     }
 
@@ -297,7 +302,8 @@ final class NodeConfigTest {
                         () -> NodeCommandLine.parse(new String[] {"--cluster", MEMBERS}, Map.of(), "1"))
                 .getMessage();
         final String withoutCluster = assertThrows(
-                        ConfigException.class, () -> NodeCommandLine.parse(new String[] {"--node-id", "1"}, Map.of(), "1"))
+                        ConfigException.class,
+                        () -> NodeCommandLine.parse(new String[] {"--node-id", "1"}, Map.of(), "1"))
                 .getMessage();
 
         assertTrue(withoutId.startsWith("node-id is missing: give --node-id or QUORUMLOG_NODE_ID"), withoutId);
@@ -307,7 +313,8 @@ final class NodeConfigTest {
 
     @Test
     void helpBreaksLinesBetweenWords() {
-        final String help = NodeCommandLine.parse(new String[] {"-h"}, Map.of(), "1").text();
+        final String help =
+                NodeCommandLine.parse(new String[] {"-h"}, Map.of(), "1").text();
         final Set<String> words = new HashSet<>(List.of(help.split("[^A-Za-z]+")));
 
         for (final Setting setting : Setting.values()) {
@@ -368,7 +375,8 @@ final class NodeConfigTest {
             all.addAll(List.of("--cluster", MEMBERS));
         }
         all.addAll(List.of(arguments));
-        return assertThrows(ConfigException.class, () -> NodeCommandLine.parse(all.toArray(String[]::new), Map.of(), "1"))
+        return assertThrows(
+                        ConfigException.class, () -> NodeCommandLine.parse(all.toArray(String[]::new), Map.of(), "1"))
                 .getMessage();
     }
 

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.offline.OfflineTask;
+import io.quorumlog.node.offline.TrustCopy;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

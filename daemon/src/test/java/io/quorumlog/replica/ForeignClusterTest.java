@@ -11,13 +11,12 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
-import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -114,7 +113,8 @@ class ForeignClusterTest {
         return new Replica(
                 new ReplicaConfig(
                         1,
-Membership.of(1, 2, 3), new FakeAddresses(),
+                        Membership.of(1, 2, 3),
+                        new FakeAddresses(),
                         50_000_000,
                         300_000_000,
                         600_000_000,
@@ -129,7 +129,7 @@ Membership.of(1, 2, 3), new FakeAddresses(),
                 new ReplicaLog(stream, recovered, identity),
                 new Nowhere(),
                 bound -> bound / 2,
-                new NoSurroundings(false),
+                new NoEnvironment(false),
                 null,
                 0);
     }

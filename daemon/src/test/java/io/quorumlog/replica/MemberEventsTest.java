@@ -6,10 +6,10 @@ import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.RecentTexts;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What member 1 of 3 notes of an election, and in which order. */
 class MemberEventsTest {
     private final ReplicaLog log = newLog();
-    private final MemberEvents events = new MemberEvents(1, log, new NoSurroundings(true));
+    private final MemberEvents events = new MemberEvents(1, log, new NoEnvironment(true));
 
     private static ReplicaLog newLog() {
         final NodeIdentity identity = new NodeIdentity(1, Membership.of(1, 2, 3));

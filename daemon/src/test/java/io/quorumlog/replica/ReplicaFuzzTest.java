@@ -12,10 +12,10 @@ import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.fuzz.FuzzRun;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import java.util.List;
@@ -107,7 +107,8 @@ final class ReplicaFuzzTest {
         replica = new Replica(
                 new ReplicaConfig(
                         1,
-                        Membership.of(1, 2, 3), new FakeAddresses(),
+                        Membership.of(1, 2, 3),
+                        new FakeAddresses(),
                         HEARTBEAT_NS,
                         6 * HEARTBEAT_NS,
                         12 * HEARTBEAT_NS,
@@ -122,7 +123,7 @@ final class ReplicaFuzzTest {
                 log,
                 new Sink(),
                 bound -> bound / 2,
-                new NoSurroundings(true),
+                new NoEnvironment(true),
                 null,
                 nowNs);
         for (int id = 2; id <= 3; id++) {

@@ -9,10 +9,10 @@ import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
@@ -20,7 +20,6 @@ import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +54,8 @@ class RetentionTest {
     private static ReplicaConfig config(final long retainBytes, final long retainMs, final int... members) {
         return new ReplicaConfig(
                 1,
-                Membership.of(members), new FakeAddresses(),
+                Membership.of(members),
+                new FakeAddresses(),
                 HEARTBEAT_NS,
                 6 * HEARTBEAT_NS,
                 12 * HEARTBEAT_NS,
@@ -86,7 +86,7 @@ class RetentionTest {
 
     private void leadWithoutKnowingTheOthers(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
-        final Surroundings nobody = new NoSurroundings(false, disk, notices);
+        final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices);
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
         peers = new PeerSettings(config, log, nobody);
         retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);

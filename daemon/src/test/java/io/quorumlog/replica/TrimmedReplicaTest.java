@@ -9,10 +9,10 @@ import io.quorumlog.auth.ClientInfo;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.session.ClientSession;
@@ -50,7 +50,8 @@ class TrimmedReplicaTest {
         replica = new Replica(
                 new ReplicaConfig(
                         1,
-                        Membership.of(1), new FakeAddresses(),
+                        Membership.of(1),
+                        new FakeAddresses(),
                         HEARTBEAT_NS,
                         6 * HEARTBEAT_NS,
                         12 * HEARTBEAT_NS,
@@ -65,7 +66,7 @@ class TrimmedReplicaTest {
                 log,
                 new Nowhere(),
                 bound -> 0,
-                new NoSurroundings(true, disk, notices),
+                new NoEnvironment(true, disk, notices),
                 null,
                 nowNs);
         turns(20);

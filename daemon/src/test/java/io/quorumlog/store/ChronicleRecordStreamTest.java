@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.log.DamagedLogException;
-import io.quorumlog.log.RecordStream;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.RecordStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

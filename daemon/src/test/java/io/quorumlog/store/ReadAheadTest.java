@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.store.os.AdvisedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.quorumlog.store;
 
 import io.quorumlog.log.ForwardingRecordStream;
-import io.quorumlog.log.RecordStream;
+import io.quorumlog.log.format.RecordStream;
 import org.agrona.DirectBuffer;
 
 /** The store's stream, whose files are full soon, so that a few dozen records fill several. */
-class SmallFiles extends ForwardingRecordStream {
+public class SmallFiles extends ForwardingRecordStream {
     private final RecordStream stream;
     private final int bytesAFile;
     private int bytesInFile;
 
-    SmallFiles(final RecordStream stream, final int bytesAFile) {
+    public SmallFiles(final RecordStream stream, final int bytesAFile) {
         this.stream = stream;
         this.bytesAFile = bytesAFile;
     }

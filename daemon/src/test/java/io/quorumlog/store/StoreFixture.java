@@ -3,9 +3,12 @@ package io.quorumlog.store;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.RecordStream;
-import io.quorumlog.log.StorageException;
-import io.quorumlog.log.StoredFiles;
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.StoredFiles;
+import io.quorumlog.store.directory.DamageRepair;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OpenedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,22 +21,22 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A log directory that is opened, filled, damaged and opened again. Payloads follow from an entry's index. */
-final class StoreFixture implements AutoCloseable {
-    static final int MAX_RECORD_BYTES = StoreLayout.MIB;
+public final class StoreFixture implements AutoCloseable {
+    public static final int MAX_RECORD_BYTES = StoreLayout.MIB;
 
-    final Path directory;
+    public final Path directory;
     private final int maxRecordBytes;
-    LogDirectory lock;
-    OpenedLog log;
-    ChronicleRecordStream stream;
-    LogSpace space;
+    public LogDirectory lock;
+    public OpenedLog log;
+    public ChronicleRecordStream stream;
+    public LogSpace space;
     private final UnsafeBuffer header = new UnsafeBuffer(new byte[LogRecord.HEADER_LENGTH]);
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[StoreLayout.MAX_RECORD_BYTES]);
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final LogRecord record = new LogRecord();
     private final Crc32c crc = new Crc32c();
 
-    StoreFixture(final Path directory) {
+    public StoreFixture(final Path directory) {
         this(directory, MAX_RECORD_BYTES);
     }
 
@@ -44,7 +47,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /** Opens the directory where its records, read until the first that is not intact, end. */
-    StoreFixture open() {
+    public StoreFixture open() {
         lock = LogDirectory.lock(directory);
         try {
             openStream();
@@ -91,7 +94,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /** Appends an entry, after rolling where it has to. */
-    long append(final long index, final int payloadLength) {
+    public long append(final long index, final int payloadLength) {
         if (!stream.fits(LogRecord.HEADER_LENGTH + payloadLength, LogRecord.HEADER_LENGTH)) {
             stream.roll();
         }
@@ -99,7 +102,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /** Appends an entry to the current file, whatever room there is. */
-    long appendHere(final long index, final int payloadLength) {
+    public long appendHere(final long index, final int payloadLength) {
         fill(index, payloadLength);
         return stream.append(header, 0, LogRecord.HEADER_LENGTH, payload, 0, payloadLength);
     }
@@ -124,7 +127,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /** The indexes of all records, walked from file to file. */
-    List<Long> walk() {
+    public List<Long> walk() {
         final List<Long> indexes = new ArrayList<>();
         for (final int file : lock.files().numbers()) {
             for (long position = first(file); position != RecordStream.NONE; ) {
@@ -145,7 +148,7 @@ final class StoreFixture implements AutoCloseable {
         return stream.next(none, 4);
     }
 
-    Path file(final int number) {
+    public Path file(final int number) {
         return directory.resolve(FileCycle.fileName(number));
     }
 
@@ -160,7 +163,7 @@ final class StoreFixture implements AutoCloseable {
     }
 
     /** Copies what the files hold now, as a crash of the process would leave them. */
-    void copyTo(final Path target) throws IOException {
+    public void copyTo(final Path target) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             for (final Path path : paths.toList()) {
                 Files.copy(path, target.resolve(path.getFileName()));

@@ -7,10 +7,12 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OpenedLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ public final class TrimmedLog implements AutoCloseable {
     private static final int RECORD_BYTES_A_FILE = 4 * 1024;
     private static final UnsafeBuffer PAYLOAD = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
 
-    final OpenedLog opened;
+    public final OpenedLog opened;
     public final ReplicaLog log;
 
     /** Opens a directory. If it is empty, founds a cluster. */
@@ -53,7 +55,7 @@ public final class TrimmedLog implements AutoCloseable {
         return this;
     }
 
-    void append() {
+    public void append() {
         final byte[] payload = ("entry " + (log.lastIndex() + 1)).getBytes(US_ASCII);
         log.appendEntry(RecordKind.CLIENT, log.term(), 1000, new UnsafeBuffer(payload), 0, payload.length);
         commitAll();
@@ -69,7 +71,7 @@ public final class TrimmedLog implements AutoCloseable {
     }
 
     /** Counts everything as flushed, as a flush thread would, and writes a mark about it. */
-    void settle() {
+    public void settle() {
         log.mark();
         commitAll();
     }
@@ -81,7 +83,7 @@ public final class TrimmedLog implements AutoCloseable {
     }
 
     /** The client entries that readers may have. */
-    List<String> entries() {
+    public List<String> entries() {
         final List<String> entries = new ArrayList<>();
         final EntryCursor cursor = new EntryCursor(log.firstIndex());
         final LogRecord record = new LogRecord();

@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.log.NodeIdentity;
-import io.quorumlog.log.RecordStream;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OpenedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * reading it: where each record stands, what the log held when it was written, and what it testifies to. The last records
  * were not flushed.
  */
-final class WrittenLog {
-    static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
+public final class WrittenLog {
+    public static final NodeIdentity IDENTITY = new NodeIdentity(2, Membership.of(1, 2, 3));
 
     /** So that a few dozen records fill several files. */
     private static final int RECORD_BYTES_A_FILE = 1_800;
@@ -43,8 +45,8 @@ final class WrittenLog {
     private long commitIndex;
 
     /** @param entries that are not superseded, as {@link #entry} tells them */
-    record Contents(List<String> entries, long term, int votedFor, boolean isBlank, long commitIndex) {
-        static final Contents NONE = new Contents(List.of(), 0, 0, true, 0);
+    public record Contents(List<String> entries, long term, int votedFor, boolean isBlank, long commitIndex) {
+        public static final Contents NONE = new Contents(List.of(), 0, 0, true, 0);
 
         Contents withEntry(final int index, final String entry) {
             final List<String> with = new ArrayList<>(entries.subList(0, index - 1));
@@ -67,27 +69,27 @@ final class WrittenLog {
      * @param evidence before which, it says, everything had been flushed; 0 if it says nothing
      * @param after what a log holds that ends with it
      */
-    record Written(long position, int length, long evidence, Contents after) {
-        int file() {
+    public record Written(long position, int length, long evidence, Contents after) {
+        public int file() {
             return RecordStream.file(position);
         }
 
-        long offset() {
+        public long offset() {
             return position & 0xFFFF_FFFFL;
         }
 
-        long end() {
+        public long end() {
             return offset() + length;
         }
     }
 
     /** @param target gets the files, without the space that is only reserved */
-    WrittenLog(final Path source, final Path target) throws IOException {
+    public WrittenLog(final Path source, final Path target) throws IOException {
         this(source, target, 0);
     }
 
     /** @param more entries than there would be otherwise, each with a mark */
-    WrittenLog(final Path source, final Path target, final int more) throws IOException {
+    public WrittenLog(final Path source, final Path target, final int more) throws IOException {
         try (OpenedLog opened = LogDirectory.open(source, IDENTITY, StoreLayout.MIB)) {
             force = new FileForce(source);
             log = new ReplicaLog(new ToldFiles(opened.stream()), opened.recovered(), IDENTITY);
@@ -197,7 +199,7 @@ final class WrittenLog {
     }
 
     /** An entry in one line. */
-    static String entry(
+    public static String entry(
             final long index,
             final long term,
             final byte kind,
@@ -221,12 +223,12 @@ final class WrittenLog {
     }
 
     /** All records, in order. */
-    List<Written> records() {
+    public List<Written> records() {
         return records;
     }
 
     /** Number, from 0, of a file's first record; how many there are at all, where it is the file behind the last. */
-    int first(final int file) {
+    public int first(final int file) {
         int first = 0;
         while (first < records.size() && records.get(first).file() < file) {
             first++;
@@ -234,22 +236,22 @@ final class WrittenLog {
         return first;
     }
 
-    Written last() {
+    public Written last() {
         return records.get(records.size() - 1);
     }
 
     /** Number of the last file; the first is 1. */
-    int files() {
+    public int files() {
         return last().file();
     }
 
     /** Where a file's records end, and its end mark begins. */
-    int end(final int file) {
+    public int end(final int file) {
         return (int) StoreFormat.align(records.get(first(file + 1) - 1).end());
     }
 
     /** Where a file's next record would stand. */
-    long endPosition(final int file) {
+    public long endPosition(final int file) {
         return RecordStream.position(file, end(file) + StoreFormat.DOCUMENT_HEADER_LENGTH);
     }
 

@@ -3,8 +3,8 @@ package io.quorumlog.sim;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.RecordStream;
-import io.quorumlog.log.StoredFiles;
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.recovery.StoredFiles;
 import java.util.Arrays;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.log.StoredFiles;
+import io.quorumlog.log.recovery.StoredFiles;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a {@link PlantedDefect} reads and changes in a frame. */
+/** What a {@link SeededBug} reads and changes in a frame. */
 final class Frames {
     static final int GRANTED = 2;
     static final int PRE_VOTE = 1;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 interface KnownMistake {
     /** Those at the seams, and those inside. */
     static List<KnownMistake> all() {
-        return Stream.<KnownMistake[]>of(PlantedDefect.values(), SourceDefect.values())
+        return Stream.<KnownMistake[]>of(SeededBug.values(), SourceDefect.values())
                 .flatMap(Stream::of)
                 .toList();
     }

@@ -4,7 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.ForwardingRecordStream;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.StoredFiles;
+import io.quorumlog.log.recovery.StoredFiles;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -1,26 +1,26 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.replica.FakeAddresses;
-import io.quorumlog.raft.Membership;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.log.DamagedLogException;
 import io.quorumlog.log.DiskSpace;
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaConfig.Retained;
-import io.quorumlog.replica.Surroundings;
+import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.status.PendingText;
 import java.util.ArrayDeque;
@@ -38,7 +38,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * clients' requests may be read before the news that another leads. A crash may come between any two effects of a turn:
  * then an {@code Error} that nobody knows is thrown from the port, and the objects are never touched again.
  */
-final class SimNode implements Surroundings {
+final class SimNode implements ReplicaEnvironment {
     /** Of the newest files, a start reads so many. */
     private static final int FILES_READ = 2;
 
@@ -137,7 +137,9 @@ final class SimNode implements Surroundings {
     private ReplicaConfig config(final int timeouts) {
         final FaultPlan plan = simulation.plan();
         return new ReplicaConfig(
-id, Membership.of(IntStream.rangeClosed(1, plan.members).toArray()), new FakeAddresses(),
+                id,
+                Membership.of(IntStream.rangeClosed(1, plan.members).toArray()),
+                new FakeAddresses(),
                 timeouts * plan.heartbeatNs,
                 timeouts * plan.electionTimeoutNs,
                 2 * plan.longestTimeoutNs(),

@@ -2,7 +2,7 @@ package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
-import io.quorumlog.log.StorageException;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 

@@ -70,7 +70,7 @@ class SimulationCatchesDefectsTest {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         final DefectTable table = new DefectTable(1, 3, new PrintStream(bytes, true, StandardCharsets.UTF_8));
 
-        assertTrue(table.add(PlantedDefect.CLUSTER_THAT_NEVER_ELECTS));
+        assertTrue(table.add(SeededBug.CLUSTER_THAT_NEVER_ELECTS));
         assertTrue(!table.add(SourceDefect.LEADER_THAT_READS_WITHOUT_CONFIRMATION), "takes many more seeds");
 
         final String text = bytes.toString(StandardCharsets.UTF_8);

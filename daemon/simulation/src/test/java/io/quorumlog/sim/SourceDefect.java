@@ -214,7 +214,7 @@ enum SourceDefect implements KnownMistake {
             45,
             100,
             Set.of("FlushedIsKept", "DamageIsNamed"),
-            "log/Recovery.java",
+            "log/recovery/Recovery.java",
             "&& (isCut ||",
             "&& (true ||"),
     FOLLOWER_THAT_ACKNOWLEDGES_A_BEGIN_AT_ONCE(

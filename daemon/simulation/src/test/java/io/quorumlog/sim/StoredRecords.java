@@ -6,7 +6,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.MemoryRecordStream;
-import io.quorumlog.log.StoredFiles;
+import io.quorumlog.log.recovery.StoredFiles;
 import java.util.function.ObjIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -27,7 +27,8 @@ final class LanguagesPage {
     /** The programs below a heading, in their order. */
     static List<String> programs(final String heading, final ProcessCluster cluster) {
         final Matcher section = match(
-                Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"), text("docs/develop/languages.md"));
+                Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"),
+                text("docs/develop/languages.md"));
         final List<String> programs = Pattern.compile("(?ms)^```\\w+\n(.*?)^```$")
                 .matcher(section.group())
                 .results()

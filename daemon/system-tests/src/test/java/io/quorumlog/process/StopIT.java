@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorumlog.log.NodeIdentity;
 import io.quorumlog.log.RecoveredLog;
-import io.quorumlog.log.Recovery;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.processes.NodeProcess;
 import io.quorumlog.raft.Membership;
-import io.quorumlog.store.OfflineDirectory;
+import io.quorumlog.store.directory.OfflineDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,8 @@ final class StopIT {
     void aNodeThatReadsItsSettingsStops() {
         final NodeProcess node = cluster.start(1, Map.of("JAVA_OPTS", "-Xlog:class+load"));
         ProcessCluster.untilTrue(
-                "the settings' class to be loaded", () -> node.output().contains("io.quorumlog.node.NodeConfig "));
+                "the settings' class to be loaded",
+                () -> node.output().contains("io.quorumlog.node.config.NodeConfig "));
 
         assertEquals(0, node.terminate(), () -> node.outputTail(5));
     }
@@ -100,9 +101,9 @@ final class StopIT {
         cluster.kill(1);
         for (final String lastLoaded : List.of(
                 "node.StopSignal",
-                "store.LogDirectory",
-                "log.Recovery",
-                "store.FlushThread",
+                "store.directory.LogDirectory",
+                "log.recovery.Recovery",
+                "store.directory.FlushThread",
                 "replica.Replica",
                 "raft.Follower")) {
             final int printed = cluster.node(1).output().length();

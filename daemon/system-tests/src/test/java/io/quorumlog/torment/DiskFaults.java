@@ -38,7 +38,7 @@ final class DiskFaults {
      *
      * @throws org.opentest4j.TestAbortedException if the machine does not permit it
      */
-    Strike strike(final Fault fault, final int id) {
+    InjectedFault strike(final Fault fault, final int id) {
         return switch (fault) {
             case SLOW_DISK ->
                 trace(
@@ -63,36 +63,36 @@ final class DiskFaults {
         return LEAST_DELAY_US + random.nextInt(MOST_DELAY_US);
     }
 
-    private Strike trace(final int id, final String calls, final String what, final Runnable end) {
+    private InjectedFault trace(final int id, final String calls, final String what, final Runnable end) {
         final SystemCallFaults tracer = SystemCallFaults.inject(cluster.node(id), calls, what);
-        return new Strike(what, () -> {
+        return new InjectedFault(what, () -> {
             tracer.close();
             end.run();
         });
     }
 
-    private Strike fail(final Fault fault, final int id, final String calls, final String what) {
+    private InjectedFault fail(final Fault fault, final int id, final String calls, final String what) {
         members.mayEnd(id);
         final boolean isMetByStart = fault == Fault.FAILED_WRITE && random.nextBoolean();
         if (isMetByStart) {
             restart(id);
         }
-        final Strike strike = trace(id, calls, what, () -> startCured(fault, id));
+        final InjectedFault strike = trace(id, calls, what, () -> startCured(fault, id));
         return isMetByStart ? metByStart(id, strike) : strike;
     }
 
-    private Strike freeze(final int id) {
+    private InjectedFault freeze(final int id) {
         cluster.disk(id).freeze();
-        return new Strike("", () -> {
+        return new InjectedFault("", () -> {
             cluster.disk(id).thaw();
             members.release(id);
         });
     }
 
-    private Strike fill(final int id) {
+    private InjectedFault fill(final int id) {
         members.mayEnd(id);
         cluster.disk(id).fill();
-        final Strike strike = new Strike("", () -> {
+        final InjectedFault strike = new InjectedFault("", () -> {
             cluster.disk(id).free();
             startCured(Fault.FULL_DISK, id);
         });
@@ -109,8 +109,8 @@ final class DiskFaults {
     }
 
     /** It is not taken back before the start has met with it. */
-    private Strike metByStart(final int id, final Strike strike) {
-        return new Strike((strike.what() + " met by its start").trim(), () -> {
+    private InjectedFault metByStart(final int id, final InjectedFault strike) {
+        return new InjectedFault((strike.what() + " met by its start").trim(), () -> {
             ProcessCluster.untilTrue(
                     "node " + id + " to come up or to end",
                     () -> !cluster.node(id).isAlive() || cluster.figure(id, "commit_index") >= 0);
@@ -118,20 +118,20 @@ final class DiskFaults {
         });
     }
 
-    private Strike lose(final int id) {
+    private InjectedFault lose(final int id) {
         members.mayEnd(id);
         cluster.disk(id).fail();
-        return new Strike("", () -> {
+        return new InjectedFault("", () -> {
             end(Fault.LOST_DISK, id);
             cluster.disk(id).restore();
             members.start(id);
         });
     }
 
-    private Strike losePower(final int id) {
+    private InjectedFault losePower(final int id) {
         members.mayEnd(id);
         cluster.losePower(List.of(id));
-        return new Strike("", () -> {
+        return new InjectedFault("", () -> {
             cluster.disk(id).restore();
             members.start(id);
         });

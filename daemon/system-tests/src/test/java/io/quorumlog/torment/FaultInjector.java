@@ -337,7 +337,7 @@ final class FaultInjector {
     private void strikeDisk(final Fault fault, final int id) {
         members.strike(id);
         try {
-            final Strike strike = disks.strike(fault, id);
+            final InjectedFault strike = disks.strike(fault, id);
             lasts(fault, id + " " + strike.what(), strike.end());
         } catch (final TestAbortedException notPermitted) {
             skip(fault, notPermitted.getMessage());

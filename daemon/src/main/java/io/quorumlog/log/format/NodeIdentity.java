@@ -1,0 +1,22 @@
+package io.quorumlog.log.format;
+
+import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.raft.Membership;
+
+/** The owner of a log: a node's ID, and the members of its cluster, including itself. */
+public record NodeIdentity(int nodeId, Membership membership) {
+    public NodeIdentity {
+        if (!isValid(nodeId, membership)) {
+            throw new IllegalArgumentException("node " + nodeId + " of members " + membership);
+        }
+    }
+
+    public static boolean isValid(final int nodeId, final Membership membership) {
+        return membership.size() <= Handshake.MAX_MEMBERS && membership.contains(nodeId);
+    }
+
+    @Override
+    public String toString() {
+        return "node " + nodeId + " of members " + membership;
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorumlog.log.format;
+
+import java.util.Arrays;
+
+/**
+ * One file's sparse table: entry indexes, rising, and the offset in the file of each one's record. From a slot on, up
+ * to the next slot's index, the entries of the file follow one another without a gap. One thread.
+ */
+public final class SparseIndex {
+    private long[] indexes = new long[64];
+    private int[] offsets = new int[64];
+    private int size;
+
+    public void add(final long index, final long offset) {
+        assert size == 0 || indexes[size - 1] < index;
+        if (size == indexes.length) {
+            indexes = Arrays.copyOf(indexes, size * 2);
+            offsets = Arrays.copyOf(offsets, size * 2);
+        }
+        indexes[size] = index;
+        offsets[size++] = (int) offset;
+    }
+
+    /** Drops the slots at {@code index} and above. */
+    public void removeFrom(final long index) {
+        while (size > 0 && indexes[size - 1] >= index) {
+            size--;
+        }
+    }
+
+    public void clear() {
+        size = 0;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public long index(final int slot) {
+        return indexes[slot];
+    }
+
+    /** Offset in the file, unsigned. */
+    public long offset(final int slot) {
+        return Integer.toUnsignedLong(offsets[slot]);
+    }
+
+    /** The last slot whose index is at most {@code index}; -1 if there is none. */
+    public int floor(final long index) {
+        if (size > 0 && indexes[size - 1] <= index) {
+            return size - 1;
+        }
+        final int found = Arrays.binarySearch(indexes, 0, size, index);
+        return found >= 0 ? found : -found - 2;
+    }
+}

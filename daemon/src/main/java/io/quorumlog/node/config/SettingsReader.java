@@ -1,0 +1,282 @@
+package io.quorumlog.node.config;
+
+import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.tls.TlsFiles;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** Reads each setting from its flag, its environment variable or its default, and validates it. */
+public final class SettingsReader {
+    // A smaller number without a unit was probably meant in another unit.
+    private static final long PLAUSIBLE_RETAIN_MS = 3_600_000;
+    private static final long PLAUSIBLE_FREE_BYTES = 64L << 20;
+
+    private final Map<Setting, String> values = new EnumMap<>(Setting.class);
+    private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
+
+    public SettingsReader(final CommandLine.ParseResult flags, final Map<String, String> environment) {
+        for (final Setting setting : Setting.values()) {
+            final String flag = flags.matchedOptionValue(setting.flag(), null);
+            final String variable = environment.get(setting.environmentVariable());
+            final boolean isFromEnvironment = flag == null && variable != null;
+            values.put(setting, flag != null ? flag : variable != null ? variable : setting.defaultValue());
+            sources.put(
+                    setting,
+                    isFromEnvironment
+                            ? setting.settingName() + " (" + setting.environmentVariable() + ")"
+                            : setting.settingName());
+        }
+    }
+
+    public NodeConfig read() {
+        for (final Setting setting : Setting.values()) {
+            checkLetters(setting);
+        }
+        final int nodeId = number(Setting.NODE_ID, 1, ClusterSpec.MAX_ID);
+        final ClusterSpec cluster = ClusterSpec.parse(sources.get(Setting.CLUSTER), required(Setting.CLUSTER));
+        final ClusterSpec.Member self = cluster.member(nodeId);
+        if (self == null) {
+            final String ids = cluster.members().stream()
+                    .map(member -> Integer.toString(member.id()))
+                    .reduce((left, right) -> left + ", " + right)
+                    .orElseThrow();
+            throw wrong(Setting.NODE_ID, "is not among the members of cluster; allowed here: " + ids);
+        }
+        final int heartbeatMs = number(Setting.HEARTBEAT_MS, Units.DURATION, 1, NodeConfig.MAX_HEARTBEAT_MS);
+        final int electionTimeoutMs =
+                number(Setting.ELECTION_TIMEOUT_MS, Units.DURATION, 2, NodeConfig.MAX_ELECTION_TIMEOUT_MS);
+        if (electionTimeoutMs < 2 * heartbeatMs) {
+            throw wrong(
+                    Setting.ELECTION_TIMEOUT_MS,
+                    "must be at least twice heartbeat-ms (" + heartbeatMs + "); try " + 6 * heartbeatMs);
+        }
+        return new NodeConfig(
+                nodeId,
+                cluster,
+                dataDir(),
+                choice(Setting.EMPTY_DATA_DIR, "accept", "refuse") == 1,
+                bind(self),
+                bindSource(self),
+                values.get(Setting.BIND) != null
+                        || HostPort.isAddress(self.peer().host()),
+                clientListenPort(self),
+                choice(Setting.DURABILITY, "fsync", "page-cache") == 0,
+                heartbeatMs,
+                electionTimeoutMs,
+                number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),
+                new ReplicaConfig.Retained(
+                        limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.LEAST_RETAIN_BYTES),
+                        limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.LEAST_RETAIN_MS),
+                        limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),
+                warnings(),
+                number(Setting.MAX_LEVEL, Level.FIRST, Level.NEWEST),
+                http(self),
+                tls(),
+                clients(),
+                choice(Setting.IDLE, "backoff", "spin") == 1,
+                values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
+    }
+
+    private String required(final Setting setting) {
+        final String value = values.get(setting);
+        if (value == null) {
+            throw new ConfigException(
+                    setting.settingName() + " is missing",
+                    "give " + setting.flag() + " or " + setting.environmentVariable() + ": " + setting.description());
+        }
+        return value;
+    }
+
+    private int number(final Setting setting, final int min, final int max) {
+        return inRange(setting, WholeNumber.parse(required(setting)), min, max);
+    }
+
+    private int number(final Setting setting, final Units units, final int min, final int max) {
+        return inRange(setting, units.parse(required(setting)), min, max);
+    }
+
+    private int inRange(final Setting setting, final long number, final int min, final int max) {
+        if (number < min || number > max) {
+            throw wrong(setting, "must be a whole number from " + min + " to " + max);
+        }
+        return (int) number;
+    }
+
+    /** A number that is 0 where there is no limit. */
+    private long limit(final Setting setting, final Units units, final long least) {
+        final long number = units.parse(required(setting));
+        if (number != 0 && number < least) {
+            throw wrong(
+                    setting,
+                    "must be 0, or a whole number of at least " + least + ", or " + units.example()
+                            + " that is no smaller");
+        }
+        return number;
+    }
+
+    private List<String> warnings() {
+        final List<String> warnings = new ArrayList<>();
+        final long ms = WholeNumber.parse(required(Setting.RETAIN_MS));
+        if (ms > 0 && ms < PLAUSIBLE_RETAIN_MS) {
+            warnings.add("retain-ms=" + ms + " is only " + ms / 1000 + " seconds; if you meant another unit, write "
+                    + Units.DURATION.example());
+        }
+        final long bytes = WholeNumber.parse(required(Setting.RETAIN_FREE_BYTES));
+        if (bytes > 0 && bytes < PLAUSIBLE_FREE_BYTES) {
+            warnings.add("retain-free-bytes=" + bytes + " is only " + bytes
+                    + " bytes; if you meant another unit, write " + Units.SIZE.example());
+        }
+        return warnings;
+    }
+
+    /** @return the value's place among those that are allowed */
+    private int choice(final Setting setting, final String... allowed) {
+        final int choice = List.of(allowed).indexOf(required(setting));
+        if (choice < 0) {
+            final int last = allowed.length - 1;
+            throw wrong(
+                    setting,
+                    "must be " + String.join(", ", List.of(allowed).subList(0, last)) + " or " + allowed[last]);
+        }
+        return choice;
+    }
+
+    /** Refuses what nobody sees, and what would be part of a name or number all the same. */
+    private void checkLetters(final Setting setting) {
+        final String value = values.get(setting);
+        for (int i = 0; value != null && i < value.length(); i++) {
+            if (!Character.isISOControl(value.charAt(i))) {
+                continue;
+            }
+            throw wrong(
+                    setting,
+                    value.charAt(i) == '\r' && i + 1 == value.length()
+                            ? "ends with a carriage return, as a line of a file made on Windows does; take it away"
+                            : "holds the control character U+%04X, here shown as ?; take it away"
+                                    .formatted((int) value.charAt(i)));
+        }
+    }
+
+    public Path dataDir() {
+        checkLetters(Setting.DATA_DIR);
+        return path(Setting.DATA_DIR, "a directory");
+    }
+
+    private Path path(final Setting setting, final String what) {
+        final String value = required(setting);
+        try {
+            if (!value.isEmpty()) {
+                return Path.of(value);
+            }
+        } catch (final InvalidPathException impossible) {
+            // Refused below.
+        }
+        throw wrong(setting, "must be the name of " + what);
+    }
+
+    private String bind(final ClusterSpec.Member self) {
+        final String value = values.get(Setting.BIND);
+        if (value == null) {
+            return self.peer().host();
+        }
+        final String host = HostPort.withoutBrackets(value);
+        if (!HostPort.isHost(host)) {
+            throw wrong(Setting.BIND, "must be a name or an IPv4 or IPv6 address, without a port");
+        }
+        return host;
+    }
+
+    private int clientListenPort(final ClusterSpec.Member self) {
+        if (values.get(Setting.CLIENT_LISTEN) == null) {
+            return self.client().port();
+        }
+        final int port = number(Setting.CLIENT_LISTEN, 1, ClusterSpec.MAX_PORT);
+        if (port == self.peer().port()) {
+            throw wrong(Setting.CLIENT_LISTEN, "is this member's peer port; they must differ");
+        }
+        return port;
+    }
+
+    private HostPort http(final ClusterSpec.Member self) {
+        final String value = values.get(Setting.HTTP);
+        if (value == null) {
+            return null;
+        }
+        final int colon = value.lastIndexOf(':');
+        final long port = WholeNumber.parse(value.substring(colon + 1));
+        final String named = colon < 0 ? null : value.substring(0, colon);
+        final String host = colon < 0 ? bind(self) : HostPort.withoutBrackets(named);
+        final boolean isBare = colon >= 0 && host.indexOf(':') >= 0 && host.equals(named);
+        if (port < 1 || port > ClusterSpec.MAX_PORT || isBare || !HostPort.isHost(host)) {
+            throw wrong(Setting.HTTP, "must be PORT or HOST:PORT, such as 7500 or 127.0.0.1:7500");
+        }
+        return new HostPort(host, (int) port);
+    }
+
+    private Path file(final Setting setting) {
+        return values.get(setting) == null ? null : path(setting, "a file");
+    }
+
+    private NodeConfig.Tls tls() {
+        final TlsFiles files = new TlsFiles(file(Setting.TLS_CERT), file(Setting.TLS_KEY), file(Setting.TLS_CA));
+        if (files.cert() != null && files.key() == null) {
+            throw wrong(Setting.TLS_CERT, "needs tls-key, too");
+        }
+        if (files.key() != null && files.cert() == null) {
+            throw wrong(Setting.TLS_KEY, "needs tls-cert, too");
+        }
+        final TlsMode clients = TlsMode.values()[choice(Setting.TLS_CLIENTS, "off", "both", "only")];
+        if (clients != TlsMode.OFF && files.cert() == null) {
+            throw wrong(Setting.TLS_CLIENTS, "needs tls-cert and tls-key");
+        }
+        final TlsMode peers = TlsMode.values()[choice(Setting.TLS_PEERS, "off", "both", "only")];
+        if (peers != TlsMode.OFF && (files.cert() == null || files.ca() == null)) {
+            throw wrong(Setting.TLS_PEERS, "needs tls-cert, tls-key and tls-ca");
+        }
+        return new NodeConfig.Tls(files, clients, peers);
+    }
+
+    private NodeConfig.Clients clients() {
+        final Path users = file(Setting.USERS);
+        final boolean hasSigners = values.get(Setting.TLS_CA) != null;
+        final boolean takesCertificates =
+                hasSigners && !values.get(Setting.TLS_CLIENTS).equals("off");
+        final boolean isUnguarded = users == null && !hasSigners;
+        final AccessPolicy.Anonymous anonymous;
+        if (values.get(Setting.ANONYMOUS) == null) {
+            anonymous = isUnguarded ? AccessPolicy.Anonymous.ANY : AccessPolicy.Anonymous.NONE;
+        } else {
+            anonymous = AccessPolicy.Anonymous.values()[choice(Setting.ANONYMOUS, "any", "local", "none")];
+        }
+        if (isUnguarded && anonymous == AccessPolicy.Anonymous.NONE) {
+            throw wrong(Setting.ANONYMOUS, "nobody could log in; set users or tls-ca, too");
+        }
+        if (users == null && !takesCertificates && anonymous == AccessPolicy.Anonymous.NONE) {
+            throw wrong(
+                    Setting.TLS_CA,
+                    "guards the client port, too, at which nobody could log in while tls-clients is off; set"
+                            + " tls-clients=both, or users, or anonymous=any");
+        }
+        return new NodeConfig.Clients(users, anonymous, takesCertificates);
+    }
+
+    private String bindSource(final ClusterSpec.Member self) {
+        final String value = values.get(Setting.BIND);
+        return value == null
+                ? sources.get(Setting.CLUSTER) + " (" + self.id() + "=" + self.peer() + ")"
+                : sources.get(Setting.BIND) + "=" + ConfigException.echo(value);
+    }
+
+    private ConfigException wrong(final Setting setting, final String allowed) {
+        return new ConfigException(sources.get(setting) + "=" + ConfigException.echo(values.get(setting)), allowed);
+    }
+}

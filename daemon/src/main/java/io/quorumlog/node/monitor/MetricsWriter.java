@@ -1,0 +1,52 @@
+package io.quorumlog.node.monitor;
+
+import io.quorumlog.status.PendingText;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Writes the text of METRICS for clients, one after the other, on a thread that ends when nobody asks. At most one
+ * waits for each client.
+ */
+public final class MetricsWriter {
+    private static final long REST_SECONDS = 10;
+
+    private final Supplier<byte[]> source;
+    private final Runnable wakeUp;
+    private final ThreadPoolExecutor thread;
+
+    /** @param wakeUp called when a text is written */
+    public MetricsWriter(final Supplier<byte[]> source, final Runnable wakeUp) {
+        this.source = source;
+        this.wakeUp = wakeUp;
+        thread = new ThreadPoolExecutor(
+                1, 1, REST_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), MetricsWriter::thread);
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread thread(final Runnable work) {
+        final Thread thread = new Thread(work, "metrics");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    public PendingText write() {
+        final Text text = new Text();
+        thread.execute(() -> {
+            text.bytes = source.get();
+            wakeUp.run();
+        });
+        return text;
+    }
+
+    private static final class Text implements PendingText {
+        private volatile byte[] bytes;
+
+        @Override
+        public byte[] bytes() {
+            return bytes;
+        }
+    }
+}

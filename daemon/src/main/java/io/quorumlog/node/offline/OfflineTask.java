@@ -1,0 +1,190 @@
+package io.quorumlog.node.offline;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.LogSurvey;
+import io.quorumlog.log.recovery.Salvage;
+import io.quorumlog.store.directory.OfflineDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * A look at a data directory on which no node runs. It repairs nothing there, and only {@link TrustCopy} changes
+ * anything.
+ */
+public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy {
+    Path dataDir();
+
+    /**
+     * Reads the whole log, whatever is printed, because records behind damage must not be taken for the log's.
+     *
+     * @param output gets what was found
+     * @throws StorageException if the log is damaged or can't be read, or a node runs on it
+     * @throws IOException if {@code output} takes no more
+     */
+    void run(Writer output) throws IOException;
+
+    /** The damage in the words of a start. If a start has begun to repair it, this says so, too. */
+    static StorageException damage(final LogSurvey survey, final Path repair) {
+        return repair == null || !(survey.damage() instanceof DamagedLogException)
+                ? survey.damage()
+                : new StorageException(
+                        survey.damage().getMessage() + "; a repair was begun in " + repair
+                                + ", and the next start goes on with it",
+                        survey.damage());
+    }
+
+    /** Prints one thing that was found. */
+    static void line(final Writer output, final String name, final String value) throws IOException {
+        output.write(String.format(Locale.ROOT, "%-18s%s%n", name, value));
+    }
+
+    /** Says what a directory holds. */
+    record Verify(Path dataDir) implements OfflineTask {
+        @Override
+        public void run(final Writer output) throws IOException {
+            try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
+                final LogSurvey survey = LogSurvey.of(directory.files());
+                final Path repair = directory.repairUnderWay();
+                if (survey.damage() != null) {
+                    throw damage(survey, repair);
+                }
+                line(output, "data-dir", dataDir.toString());
+                if (!survey.isEmpty()) {
+                    describe(output, survey, directory, repair != null);
+                }
+                if (repair != null) {
+                    line(
+                            output,
+                            "at the next start",
+                            "the repair goes on that was begun in " + repair + ": entries behind index "
+                                    + survey.lastIndex() + " will come from the leader");
+                }
+                if (survey.repair() != null) {
+                    line(output, "at the next start", survey.repair());
+                }
+                if (!survey.filesToDelete().isEmpty()) {
+                    line(
+                            output,
+                            "at the next start",
+                            "deleted, for nothing in them is needed: " + String.join(", ", survey.filesToDelete()));
+                }
+                line(output, "sound", survey.records() + " records, every checksum right");
+            }
+        }
+
+        private static String blank(final LogSurvey survey, final boolean isCopy, final boolean isUnderRepair) {
+            if (survey.isCopy()
+                    || isCopy
+                            && !survey.isBlank()
+                            && survey.identity().membership().size() > 1) {
+                return "yes, it is a copy, and may lack what the member has acknowledged since";
+            }
+            return isUnderRepair || survey.hasLostEntries() ? "yes, it lost entries" : survey.isBlank() ? "yes" : "no";
+        }
+
+        private static void describe(
+                final Writer output,
+                final LogSurvey survey,
+                final OfflineDirectory directory,
+                final boolean isUnderRepair)
+                throws IOException {
+            final NodeIdentity identity = survey.identity();
+            final String clusterId = survey.clusterId();
+            line(output, "format", Integer.toString(survey.format()));
+            line(output, "node", Integer.toString(identity.nodeId()));
+            line(
+                    output,
+                    "members",
+                    identity.membership().ids().mapToObj(Integer::toString).collect(Collectors.joining(", ")));
+            line(output, "cluster", clusterId == null ? "not known yet" : clusterId);
+            if (directory.isCopy(survey)) {
+                line(output, "copy", "yes, on which no node has run yet");
+            }
+            line(output, "blank", blank(survey, directory.isCopy(survey), isUnderRepair));
+            line(output, "term", Long.toString(survey.term()));
+            line(output, "voted for", survey.votedFor() == 0 ? "none" : Integer.toString(survey.votedFor()));
+            line(output, "committed", "up to " + survey.commitIndex() + " at least");
+            if (survey.lastIndex() < survey.firstIndex()) {
+                line(output, "entries", "none");
+            } else {
+                line(
+                        output,
+                        "entries",
+                        survey.firstIndex() + " to " + survey.lastIndex() + "@" + survey.lastTerm() + ", "
+                                + survey.clientEntries() + " of clients");
+            }
+            if (survey.firstIndex() > 1) {
+                line(output, "trimmed", "before " + survey.firstIndex());
+            }
+            line(output, "superseded", survey.supersededEntries() + " entries");
+            for (final LogSurvey.FileContents file : survey.files()) {
+                line(
+                        output,
+                        "file",
+                        file.name() + "  "
+                                + (file.lastIndex() < file.firstIndex()
+                                        ? "no entries"
+                                        : "entries " + file.firstIndex() + " to " + file.lastIndex())
+                                + "  " + file.records() + " records  " + directory.bytes(file.file()) + " bytes");
+            }
+        }
+    }
+
+    /**
+     * Prints entries, one a line. Of a damaged log it prints all that is left, and names the gaps.
+     *
+     * @param isWhole whether all of each payload is printed
+     */
+    record Dump(Path dataDir, long from, long to, boolean isWhole) implements OfflineTask {
+        @Override
+        public void run(final Writer output) throws IOException {
+            try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
+                final LogSurvey survey = LogSurvey.of(directory.files());
+                final Lines lines = new Lines(
+                        output, new EntryFormatter(isWhole ? Integer.MAX_VALUE : EntryFormatter.MAX_SHOWN_BYTES));
+                try {
+                    if (survey.damage() == null) {
+                        survey.visitEntries(from, to, lines::onEntry);
+                    } else {
+                        Salvage.visit(directory.files(), from, to, lines);
+                    }
+                } catch (final UncheckedIOException e) {
+                    throw e.getCause();
+                }
+                if (survey.damage() != null) {
+                    throw damage(survey, directory.repairUnderWay());
+                }
+                if (from < survey.firstIndex() && survey.firstIndex() > 1) {
+                    System.err.println("quorumlog: entries below " + survey.firstIndex() + " are trimmed");
+                }
+            }
+        }
+
+        private record Lines(Writer output, EntryFormatter text) implements Salvage.Visitor {
+            @Override
+            public void onEntry(final LogRecord entry, final boolean superseded) {
+                write(text.of(entry, superseded));
+            }
+
+            @Override
+            public void onGap(final long from, final long to) {
+                write("# " + (from == to ? from + " is" : from + " to " + to + " are") + " missing or damaged\n");
+            }
+
+            private void write(final CharSequence line) {
+                try {
+                    output.append(line);
+                } catch (final IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+    }
+}

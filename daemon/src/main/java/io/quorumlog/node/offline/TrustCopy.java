@@ -1,0 +1,73 @@
+package io.quorumlog.node.offline;
+
+import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.LogSurvey;
+import io.quorumlog.store.directory.LogDirectory;
+import io.quorumlog.store.directory.OfflineDirectory;
+import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.os.NativeLibrary;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Path;
+
+/**
+ * Makes a copy of a member's directory count as the member's own: a person knows that nobody remembers more. If a start
+ * has written down that the member is blank because of the copy, the log now says that it is not.
+ */
+public record TrustCopy(Path dataDir) implements OfflineTask {
+    private static final int SMALLEST_RECORD_BYTES = new PeerLimits(1).maxRecordBytes();
+
+    @Override
+    public void run(final Writer output) throws IOException {
+        final NodeIdentity copied = copiedMember();
+        OfflineTask.line(output, "data-dir", dataDir.toString());
+        if (copied == null) {
+            OfflineTask.line(output, "unchanged", "it is not known to be a copy, and counts already");
+            return;
+        }
+        NativeLibrary.extractTo(dataDir);
+        try (OpenedLog opened = LogDirectory.open(dataDir, copied, SMALLEST_RECORD_BYTES)) {
+            final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), copied);
+            log.persistHardState(log.term(), log.votedFor(), false);
+            opened.finishStart();
+            OfflineTask.line(output, "node", Integer.toString(copied.nodeId()));
+            OfflineTask.line(output, "entries", "up to " + log.lastIndex());
+        }
+        OfflineTask.line(
+                output, "trusted", "from its next start on, this member votes, leads and counts with this log");
+        OfflineTask.line(output, "beware", "entries that only other members have, or had, may be lost by that");
+    }
+
+    /** Whose copy it is; null if it is none. */
+    private NodeIdentity copiedMember() {
+        try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
+            final LogSurvey survey = LogSurvey.of(directory.files());
+            final Path repair = directory.repairUnderWay();
+            if (survey.damage() instanceof DamagedLogException) {
+                throw new StorageException(
+                        OfflineTask.damage(survey, repair).getMessage()
+                                + "; the directory can't be trusted before a start has set aside what is damaged",
+                        survey.damage());
+            }
+            if (survey.damage() != null) {
+                throw survey.damage();
+            }
+            if (survey.isEmpty()) {
+                throw new StorageException("data directory " + dataDir + ": holds no log that could be trusted");
+            }
+            if (repair != null || survey.hasLostEntries()) {
+                throw new StorageException("data directory " + dataDir
+                        + ": lost entries to damage, so it can't be trusted; only a leader can replace them");
+            }
+            if (survey.isBlank() && !survey.isCopy()) {
+                throw new StorageException("data directory " + dataDir
+                        + ": no leader had ever brought this member up to date, so it can't be trusted");
+            }
+            return survey.isCopy() || directory.isCopy(survey) ? survey.identity() : null;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.metrics.CommitTimes;
+import io.quorumlog.metrics.ReplicaFigures;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.NodeStatus;
+
+/** Looks at the core once a turn, and measures what STATUS does not show. Never allocates but when it is asked. */
+final class ReplicaMetrics {
+    private final Raft raft;
+    private final int memberId;
+    private final Membership members;
+    private final CommitTimes times;
+    private int lastLeaderId = Raft.NONE;
+    private long leaderChangesTotal;
+
+    ReplicaMetrics(final ReplicaConfig config, final Raft raft) {
+        this.raft = raft;
+        memberId = config.memberId();
+        members = config.membership();
+        times = new CommitTimes(members.size());
+    }
+
+    /** To be called at the end of a turn's work. */
+    void onTurn(final long lastIndex, final long nowNs) {
+        final int leaderId = raft.leaderId();
+        if (leaderId != lastLeaderId && leaderId != Raft.NONE) {
+            leaderChangesTotal += lastLeaderId == Raft.NONE ? 0 : 1;
+            lastLeaderId = leaderId;
+        }
+        if (raft.role() != RoleKind.LEADER) {
+            return;
+        }
+        times.appended(raft.term(), lastIndex, nowNs);
+        times.committed(raft.commitIndex(), nowNs);
+        for (int i = 0; i < members.size(); i++) {
+            if (members.id(i) != memberId) {
+                times.acknowledged(i, raft.matchIndex(members.id(i)), nowNs);
+            }
+        }
+    }
+
+    /** @param errors replies with an error */
+    ReplicaFigures figures(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
+        return new ReplicaFigures(
+                status,
+                raft.isBlank(),
+                isCaughtUp,
+                trims,
+                leaderChangesTotal,
+                errors,
+                times.commits(),
+                times.acknowledgements());
+    }
+}

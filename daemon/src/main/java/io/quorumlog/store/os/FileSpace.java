@@ -1,0 +1,163 @@
+package io.quorumlog.store.os;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.quorumlog.log.format.StorageException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/** The disk space of single files: reserves it with fallocate, and gives it back. Any thread; keeps no file open. */
+public final class FileSpace {
+    public static final int PAGE_BYTES = 4096;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(65536).asReadOnlyBuffer();
+
+    private final Path directory;
+
+    public FileSpace(final Path directory) {
+        this.directory = directory;
+    }
+
+    /** The next multiple of a page. */
+    public static long roundUp(final long bytes) {
+        return (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+    }
+
+    private long freeBytes() {
+        try {
+            return Files.getFileStore(directory).getUsableSpace();
+        } catch (final IOException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * Reserves the bytes from {@code from} to {@code to} of a file, which it makes if it is not there.
+     *
+     * @throws NoSpaceException if the disk is full
+     */
+    public void allocate(final String name, final long from, final long to) {
+        final Path path = directory.resolve(name);
+        try (FileChannel channel = FileChannel.open(path, CREATE, READ, WRITE)) {
+            boolean isReserved = false;
+            try {
+                isReserved = fallocate(path, 0, from, to) || fillIfThereIsRoom(channel, from, to);
+            } finally {
+                if (!isReserved) {
+                    channel.truncate(from); // a part may have been reserved
+                }
+            }
+            if (isReserved) {
+                return;
+            }
+        } catch (final IOException e) {
+            if (freeBytes() >= to - from) {
+                if (IoErrors.isWantOfRoom(e)) {
+                    throw new NoSpaceException(directory, IoErrors.of(e), e);
+                }
+                throw new StorageException(path + ": cannot reserve " + (to - from) + " bytes: " + IoErrors.of(e), e);
+            }
+        }
+        throw new NoSpaceException(directory, to - from, freeBytes());
+    }
+
+    /**
+     * Reserves the bytes from {@code from} to {@code to} of a file that is shorter than that, and leaves its length as
+     * it is.
+     *
+     * @return whether the file system did
+     */
+    public boolean allocateBehind(final String name, final long from, final long to) {
+        return fallocate(directory.resolve(name), LibC.FALLOC_FL_KEEP_SIZE, from, to);
+    }
+
+    private static boolean fallocate(final Path path, final int mode, final long from, final long to) {
+        final int descriptor = LibC.open(path, LibC.O_RDWR);
+        if (descriptor < 0) {
+            return false;
+        }
+        final int result = LibC.fallocate(descriptor, mode, from, to - from);
+        LibC.close(descriptor);
+        return result == 0;
+    }
+
+    /**
+     * Reserves space by writing zeros, if there is room. The file system may not know fallocate, but what has been
+     * written once can be written again.
+     */
+    private boolean fillIfThereIsRoom(final FileChannel channel, final long from, final long to) throws IOException {
+        channel.truncate(from);
+        if (freeBytes() < to - from) {
+            return false;
+        }
+        writeZeros(channel, from, to);
+        return true;
+    }
+
+    /**
+     * Writes zeros where something will be stored through a mapping. If the page were not in memory, a kernel that
+     * reads ahead would fetch, or clear, many MiB before the store returns.
+     */
+    public void writeZeros(final String name, final long from, final long to) {
+        final Path path = directory.resolve(name);
+        try (FileChannel channel = FileChannel.open(path, WRITE)) {
+            writeZeros(channel, from, to);
+        } catch (final IOException e) {
+            throw new StorageException(path + ": cannot be written: " + IoErrors.of(e), e);
+        }
+    }
+
+    private static void writeZeros(final FileChannel channel, final long from, final long to) throws IOException {
+        final ByteBuffer zeros = ZEROS.duplicate();
+        for (long position = from; position < to; ) {
+            zeros.clear().limit((int) Math.min(zeros.capacity(), to - position));
+            position += channel.write(zeros, position);
+        }
+    }
+
+    /** Cuts a file to a length. Nothing is ever stored behind that length, not through a mapping either. */
+    public void trim(final String name, final long length) {
+        final Path path = directory.resolve(name);
+        try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
+            if (channel.size() > length) {
+                channel.truncate(length);
+            }
+        } catch (final IOException e) {
+            throw new StorageException(path + ": cannot be cut to " + length + " bytes: " + IoErrors.of(e), e);
+        }
+    }
+
+    /**
+     * Gives a file another name, if it is there.
+     *
+     * @return its length; 0 if it is not there
+     */
+    public long rename(final String name, final String newName) {
+        final Path path = directory.resolve(name);
+        try {
+            final long length = Files.size(path);
+            Files.move(path, directory.resolve(newName), StandardCopyOption.ATOMIC_MOVE);
+            return length;
+        } catch (final NoSuchFileException e) {
+            return 0;
+        } catch (final IOException e) {
+            throw new StorageException(path + ": cannot be renamed: " + IoErrors.of(e), e);
+        }
+    }
+
+    /** Deletes a file, if it is there. */
+    public void delete(final String name) {
+        final Path path = directory.resolve(name);
+        try {
+            Files.deleteIfExists(path);
+        } catch (final IOException e) {
+            throw new StorageException(path + ": cannot be deleted: " + IoErrors.of(e), e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorumlog.node.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.metrics.Figures;
+import io.quorumlog.metrics.ReplicaFigures;
+import io.quorumlog.net.HttpPort;
+import io.quorumlog.status.NodeStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HttpEndpointsTest {
+    private static final long ELECTION_TIMEOUT_MS = 300;
+
+    /** A follower knows the name of its leader for longer than that lives. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2 |   0 | false | 200 ready
+            2 | 900 | false | 200 ready
+            2 | 901 | false | 503 no leader
+            2 |  -1 | false | 503 no leader
+            0 |  10 | false | 503 no leader
+            2 |   0 | true  | 503 blank: being brought up to date
+            """)
+    void memberIsReadyWhileItHearsALeaderAndCounts(
+            final int leaderId, final long contactMs, final boolean isBlank, final String expected) {
+        final NodeStatus status = new NodeStatus(
+                "1",
+                1,
+                "follower",
+                7,
+                1,
+                leaderId,
+                "",
+                contactMs,
+                5,
+                "fsync",
+                "",
+                null,
+                1,
+                2,
+                2,
+                2,
+                2,
+                1,
+                null,
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of());
+        final Figures figures = new Figures(
+                new ReplicaFigures(status, isBlank, true, new long[0], 0, new long[0], null, null), null, 0);
+
+        final HttpPort.Reply reply = new HttpEndpoints(null, ELECTION_TIMEOUT_MS).ready(figures);
+
+        assertEquals(expected, reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip());
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorumlog.node.security;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.auth.Users;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.node.config.ConfigException;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class UsersFileTest {
+    private static final String ONE = Users.hash("one".getBytes(UTF_8));
+    private static final String TWO = Users.hash("two".getBytes(UTF_8));
+
+    @TempDir
+    Path directory;
+
+    private Path write(final String text, final Charset charset) throws IOException {
+        return Files.write(directory.resolve("users"), text.getBytes(charset));
+    }
+
+    private Users read(final String text) throws IOException {
+        return UsersFile.read(write(text, UTF_8));
+    }
+
+    private String refusal(final String text, final Charset charset) throws IOException {
+        final Path path = write(text, charset);
+        final String message =
+                assertThrows(ConfigException.class, () -> UsersFile.read(path)).getMessage();
+        assertTrue(message.startsWith("users=" + path), message);
+        return message.substring(("users=" + path).length());
+    }
+
+    private static Users users(final Users.User... users) {
+        final Map<String, Users.User> byName = new HashMap<>();
+        List.of(users).forEach(user -> byName.put(user.name(), user));
+        return new Users(byName);
+    }
+
+    @Test
+    void aLineIsAUserWithOneOrTwoPasswordsOrACertificate() throws IOException {
+        final String text = """
+                # name  may     known by
+                app     append  ONE TWO
+                grafana read    TWO  # since March
+                ops     admin   certificate
+
+                both    admin   certificate ONE
+                """.replace("ONE", ONE).replace("TWO", TWO);
+
+        assertEquals(
+                users(
+                        new Users.User("app", Permission.APPEND, List.of(ONE, TWO), false),
+                        new Users.User("grafana", Permission.READ, List.of(TWO), false),
+                        new Users.User("ops", Permission.ADMIN, List.of(), true),
+                        new Users.User("both", Permission.ADMIN, List.of(ONE), true)),
+                read(text));
+    }
+
+    /** Files as editors on Windows leave them, and hashes as PowerShell and {@code sha256sum} print them. */
+    @Test
+    void filesAreTakenAsPeopleHaveThem() throws IOException {
+        final Users expected = users(new Users.User("j\u00f6rg", Permission.READ, List.of(ONE), false));
+
+        for (final String text : List.of(
+                "\ufeffj\u00f6rg read " + ONE,
+                "\r\n  j\u00f6rg\tread \t" + ONE + " \r\n\r\n",
+                "j\u00f6rg read " + ONE.toUpperCase(Locale.ROOT) + "\n",
+                "j\u00f6rg read " + ONE + "  -\n",
+                "\u00a0j\u00f6rg\u00a0read " + ONE + "\n#\n   # end")) {
+            assertEquals(expected, read(text), text);
+        }
+        assertEquals(users(), read("# nobody yet\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            app                             | the second word must be read, append or admin, as in: app append certificate
+            app write ONE                   | the second word must be read, append or admin
+            app Append ONE                  | the second word must be read, append or admin
+            app ONE                         | the second word must be read, append or admin
+            app append                      | user app has no password; put there what this prints: printf %s "$password"
+            app append ONE0                 | what stands for the password of user app is no SHA-256, which has 64 digits, not 65; put there
+            app append 0123456789abcdef     | what stands for the password of user app is no SHA-256, which has 64 digits, not 16
+            app append certificat           | what stands for the password of user app is no SHA-256, which has hexadecimal digits only; put there
+            app append ONE TWO ONE          | user app has 3 passwords; at most 2 are valid at a time
+            app append EMPTY                | the password of user app is empty
+            ops read TWO                    | user ops stands in line 1 already; a second password goes behind the first one, into the same line
+            ap\u200bp read TWO              | the name ap\u200bp holds a character that can't be seen; type it anew
+            """)
+    void wrongLineIsNamedWithItsCause(final String line, final String expected) throws IOException {
+        final String hashed = line.replace("ONE", ONE).replace("TWO", TWO).replace("EMPTY", Users.hash(new byte[0]));
+
+        final String message = refusal("ops admin certificate\n\n" + hashed + "\n", UTF_8);
+
+        assertTrue(message.startsWith(", line 3: " + expected), message);
+    }
+
+    /** The message goes to the log, which others read. */
+    @Test
+    void passwordThatStandsInAWrongPlaceIsNotRepeated() throws IOException {
+        for (final String line :
+                List.of("hunter2", "app hunter2", "app append hunter2", "app append " + ONE + " hunter2")) {
+            final String message = refusal(line, UTF_8);
+
+            assertFalse(message.contains("hunter2"), message);
+        }
+    }
+
+    @Test
+    void fileThatIsNoTextInUtf8IsNamedWithWhatItIs() throws IOException {
+        assertEquals(
+                ": is no text, or in UTF-16, as Windows writes it; save it as UTF-8",
+                refusal("\ufeffapp read " + ONE, UTF_16LE));
+        assertEquals(": is not in UTF-8; save it as that", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
+        assertEquals(
+                ": is no file of users: it has more than 1048576 bytes", refusal("#".repeat(1 << 20) + "\n", UTF_8));
+    }
+
+    @Test
+    void fileThatCanNotBeReadIsNamedWithTheReason() {
+        final Path missing = directory.resolve("none");
+
+        assertEquals(
+                "users=" + missing + ": can't be read: no such file",
+                assertThrows(ConfigException.class, () -> UsersFile.read(missing))
+                        .getMessage());
+        assertEquals(
+                "users=" + directory + ": can't be read: Is a directory",
+                assertThrows(ConfigException.class, () -> UsersFile.read(directory))
+                        .getMessage());
+    }
+
+    @Test
+    void nameWithASpaceIsWrittenInQuotes() throws IOException {
+        assertEquals(
+                users(
+                        new Users.User("Doe, Jane", Permission.READ, List.of(), true),
+                        new Users.User("\"app\"", Permission.READ, List.of(), true)),
+                read("\"Doe, Jane\" read certificate\n\"app\" read certificate\n"));
+    }
+}

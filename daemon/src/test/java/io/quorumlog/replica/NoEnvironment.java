@@ -1,0 +1,80 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.PendingText;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Says nothing of interest, and collects what retention reports.
+ *
+ * @param connected whether all members are connected
+ */
+record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notices) implements ReplicaEnvironment {
+    NoEnvironment(final boolean connected) {
+        this(connected, new FakeDisk(), new ArrayList<>());
+    }
+
+    @Override
+    public boolean isConnected(final int member) {
+        return connected;
+    }
+
+    @Override
+    public long clientConnections() {
+        return 0;
+    }
+
+    @Override
+    public long flushesTotal() {
+        return 0;
+    }
+
+    @Override
+    public void onDiskFull() {
+        notices.add("STOP");
+    }
+
+    @Override
+    public void onTrim(final String report) {
+        notices.add("INFO " + report);
+    }
+
+    @Override
+    public void onRetentionWarning(final String text) {
+        notices.add("WARN " + text);
+    }
+
+    @Override
+    public void onRetentionError(final String text) {
+        notices.add("ERROR " + text);
+    }
+
+    @Override
+    public long epochMicros() {
+        return 0;
+    }
+
+    @Override
+    public PendingText metrics() {
+        return () -> new byte[0];
+    }
+
+    @Override
+    public void onVoteWithheld(final int candidate, final long term, final String reason) {}
+
+    @Override
+    public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {}
+
+    @Override
+    public void onBlanknessEnded(final long term, final int leaderId) {}
+
+    @Override
+    public void onEntryTooLarge(final int member, final long index, final int payloadBytes) {}
+
+    @Override
+    public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
+        // Nobody looks.
+    }
+}
