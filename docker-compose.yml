@@ -1,5 +1,6 @@
-# Three nodes; clients on this machine reach them at localhost:6500, 6501 and 6502. The web console is at
-# http://localhost:6580, or at the port that CONSOLE_PORT names; `docker compose up node1 node2 node3` does without it.
+# A three-node cluster. Clients on this machine connect to localhost:6500, 6501 and 6502. The web console is at
+# http://localhost:6580; set CONSOLE_PORT to use another port. To start without the console, run
+# `docker compose up node1 node2 node3`.
 
 x-node: &node
   # Each service has its own tag: Compose builds them in parallel, and builds of one tag can collide. They share all layers.

@@ -52,16 +52,16 @@ quote() {
 }
 
 case $root in
-    *:*) die 1 "$root: Java takes a colon in a path for the end of it; move the clone" ;;
+    *:*) die 1 "$root: Java treats a colon as a path separator; move this directory to a path without one" ;;
 esac
 
 # Sets $java, $java_vendor (if it says), $java_version and $java_major: JAVA_HOME's, else the one on the path.
 find_java() {
     if [ -n "${JAVA_HOME-}" ]; then
         java=$JAVA_HOME/bin/java
-        [ -x "$java" ] || die 1 "JAVA_HOME=$JAVA_HOME holds no bin/java; point it at a JDK 17 or newer, or unset it"
+        [ -x "$java" ] || die 1 "JAVA_HOME=$JAVA_HOME does not contain bin/java; point it at a JDK 17 or newer, or unset it"
     else
-        java=$(command -v java) || die 1 "there is no java on the path; install a JDK 17 or newer, or set JAVA_HOME"
+        java=$(command -v java) || die 1 "java was not found on the PATH; install a JDK 17 or newer, or set JAVA_HOME"
     fi
     # A JDK says in a file what it is; to start it just to ask takes a tenth of a second.
     home=$(readlink -f "$java")
@@ -83,7 +83,7 @@ find_java() {
         java_version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9.]*\).*/\1/p')
     fi
     java_major=${java_version%%.*}
-    [ "${java_major:-0}" -ge 17 ] || die 1 "$java is too old or no Java; install a JDK 17 or newer, or set JAVA_HOME"
+    [ "${java_major:-0}" -ge 17 ] || die 1 "$java is too old or is not Java; install a JDK 17 or newer, or set JAVA_HOME"
 }
 
 # Prints the flags that every JVM of ours gets. They hold no blanks. No files in the temporary directory, no core dumps.
@@ -118,7 +118,7 @@ build() {
     done
     printf '%s\n' "building (the first time, Maven downloads what it needs) ..." >&2
     # Maven's own output is of use only where it fails, and then it must not hide in what we print.
-    (cd "$root" && mvn -B -q -Dstyle.color=never package "$build_tests" -pl "$modules" -am) >&2 || die 1 "the build failed; above, Maven says why"
+    (cd "$root" && mvn -B -q -Dstyle.color=never package "$build_tests" -pl "$modules" -am) >&2 || die 1 "the build failed; see Maven's output above"
 }
 
 # Builds if one of these is not there.
@@ -128,8 +128,8 @@ build_if_missing() {
         [ -e "$jar" ] || missing=$jar
     done
     [ -n "$missing" ] || return 0
-    [ -w "$root" ] || die 1 "there is nothing built yet, and nothing can be written to $root"
-    command -v mvn >/dev/null || die 1 "there is nothing built yet, and no mvn on the path; install Maven 3.8 or newer"
+    [ -w "$root" ] || die 1 "nothing is built yet, and there is no write access to $root"
+    command -v mvn >/dev/null || die 1 "nothing is built yet, and mvn was not found on the PATH; install Maven 3.8 or newer"
     build "$@"
 }
 
@@ -167,7 +167,7 @@ build_if_stale() {
 build_if_missing_or_tell() {
     build_if_missing "$1"
     if is_jar_stale "$1"; then
-        printf '%s\n' "${0##*/}: runs what was built before the sources changed; \`scripts/cluster stop\`, then \`start\`, builds it anew" >&2
+        printf '%s\n' "${0##*/}: the sources have changed since the last build; to rebuild, run \`scripts/cluster stop\`, then \`start\`" >&2
     fi
 }
 

@@ -131,6 +131,6 @@ public final class AuthState {
         if (permission == Permission.NONE) {
             return WRONG_PASSWORD;
         }
-        return name.equalsIgnoreCase(DEFAULT_USER) ? null : "WRONGPASS there is no user but 'default', and no password";
+        return name.equalsIgnoreCase(DEFAULT_USER) ? null : "WRONGPASS the only user is 'default', which needs no password";
     }
 }

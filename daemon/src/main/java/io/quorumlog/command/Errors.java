@@ -57,12 +57,12 @@ public final class Errors {
             longest = i != payload && (longest == payload || isLonger) ? i : longest;
         }
         if (payload != 0 && (longest == payload || request.argumentLength(longest) <= LONGEST_NUMBER)) {
-            return "TOOBIG a payload of " + request.argumentLength(payload) + " bytes is more than max-entry-bytes="
+            return "TOOBIG a payload of " + request.argumentLength(payload) + " bytes exceeds max-entry-bytes="
                     + maxEntryBytes;
         }
         if (payload == 0 && request.argumentLength(longest) <= maxRequestBytes) {
             return "ERR the arguments of '" + command.lowerCaseName() + "' are too long: " + argumentBytes(request)
-                    + " bytes together; at most " + maxRequestBytes + " are read, with their headers";
+                    + " bytes in total; the limit is " + maxRequestBytes + ", including headers";
         }
         return "ERR " + command.argumentName(longest) + " is too long: " + request.argumentLength(longest) + " bytes";
     }

@@ -51,7 +51,7 @@ public final class ReadOptions {
         }
         if (!request.argumentEqualsIgnoreCase(option, BLOCK) || option + 2 < count) {
             final int unknown = request.argumentEqualsIgnoreCase(option, BLOCK) ? option + 2 : option;
-            return "ERR unknown option '" + request.echo(unknown) + "' for 'events': BLOCK ms is known";
+            return "ERR unknown option '" + request.echo(unknown) + "' for 'events': expected BLOCK ms";
         }
         return parseOption(request, option);
     }
@@ -59,11 +59,11 @@ public final class ReadOptions {
     private @Nullable String parseOption(final Request request, final int word) {
         final boolean isCount = request.argumentEqualsIgnoreCase(word, COUNT);
         if (!isCount && !request.argumentEqualsIgnoreCase(word, BLOCK)) {
-            return "ERR unknown option '" + request.echo(word) + "' for 'read': COUNT n and BLOCK ms are known";
+            return "ERR unknown option '" + request.echo(word) + "' for 'read': expected COUNT n or BLOCK ms";
         }
         final String name = isCount ? "COUNT" : "BLOCK";
         if (word + 1 == request.argumentCount()) {
-            return "ERR " + name + " needs a number behind it";
+            return "ERR " + name + " must be followed by a number";
         }
         if ((isCount ? count : blockMs) != NOT_GIVEN) {
             return "ERR " + name + " is given twice";

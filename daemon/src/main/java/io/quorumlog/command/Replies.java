@@ -70,14 +70,14 @@ public final class Replies {
      */
     public void notLeader(final ReplicatedLog log) {
         if (log.isLeader()) {
-            error("NOLEADER leadership was lost meanwhile and has come back here; nothing was appended, repeat");
+            error("NOLEADER this node lost and regained leadership; nothing was appended, so try again");
             return;
         }
         final int leaderId = log.leaderId();
         final String address = leaderId == 0 ? null : log.clientAddress(leaderId);
         error(
                 address == null
-                        ? "NOLEADER no leader is known now; wait a little and repeat"
+                        ? "NOLEADER no leader is currently known; try again shortly"
                         : "NOTLEADER " + leaderId + " " + address);
     }
 

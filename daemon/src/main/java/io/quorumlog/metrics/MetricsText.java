@@ -40,7 +40,7 @@ public final class MetricsText {
     }
 
     private void node(final NodeFigures node) {
-        metric("node_info", GAUGE, "Always 1; its labels say which node this is.");
+        metric("node_info", GAUGE, "Always 1; the labels identify this node.");
         text.append(name)
                 .append("{node_id=\"")
                 .append(node.nodeId())
@@ -49,24 +49,24 @@ public final class MetricsText {
                 .append("\",durability=\"")
                 .append(escaped(node.durability()))
                 .append("\"} 1\n");
-        metric("loop_stalled_seconds", GAUGE, "For how long the event loop has stood still; 0 if it answers.");
+        metric("loop_stalled_seconds", GAUGE, "How long the event loop has been stalled; 0 if it is responsive.");
         sample(node.loopStalledNs() / NS_PER_SECOND);
-        known("disk_free_bytes", "Free space where the log is.", node.diskFreeBytes());
+        known("disk_free_bytes", "Free space on the log's disk.", node.diskFreeBytes());
         single(
                 "damaged_files",
                 GAUGE,
-                "Files of the log that were found damaged since the start.",
+                "Damaged log files found since the node started.",
                 node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
             metric(
                     "tls_certificate_expiry_timestamp_seconds",
                     GAUGE,
-                    "When the first of the node's certificate, its issuers and the CAs in tls-ca expires.");
+                    "Earliest expiry time of the node's certificate, its issuers and the CAs in tls-ca.");
             sample(node.certificateExpiryMs() / MS_PER_SECOND);
             metric(
                     "tls_certificate_warning_timestamp_seconds",
                     GAUGE,
-                    "When the renewal of one of these certificates is overdue.");
+                    "Earliest time at which one of the node's certificates or CAs is overdue for renewal.");
             sample(node.certificateWarningMs() / MS_PER_SECOND);
         }
     }
@@ -78,79 +78,79 @@ public final class MetricsText {
         log(status);
         retention(replica, status);
         traffic(replica, status);
-        single("client_connections", GAUGE, "Clients that are connected.", status.clientConnections());
+        single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single(
                 "clients_held_back",
                 GAUGE,
-                "Clients that are not read now, for want of memory or with too many requests under way.",
+                "Clients that are paused because memory is low or they have too many requests in flight.",
                 loop.clientsHeldBack());
         members(status);
         metric(
                 "commit_duration_seconds",
                 "histogram",
-                "On a leader: from the turn that took an entry until it was committed.");
+                "On the leader: time from the loop iteration that accepted an entry until it was committed.");
         histogram("", replica.commits());
         acknowledgements(replica);
-        metric("turn_duration_seconds", "histogram", "Turns of the event loop, without the wait for something to do.");
+        metric("turn_duration_seconds", "histogram", "Duration of event-loop iterations, excluding idle time.");
         histogram("", loop.turns());
     }
 
     private void election(final ReplicaFigures replica, final NodeStatus status) {
-        metric("role", GAUGE, "1 for the role that this node has, 0 for the others.");
+        metric("role", GAUGE, "1 for this node's current Raft role, 0 for the other roles.");
         for (final RoleKind role : RoleKind.values()) {
             labelled("role", role.toString(), role.toString().equals(status.role()) ? 1 : 0);
         }
         single("term", GAUGE, "The Raft term.", status.term());
-        single("leader_id", GAUGE, "The member that leads; 0 while none is known.", status.leaderId());
+        single("leader_id", GAUGE, "ID of the leader; 0 if no leader is known.", status.leaderId());
         single(
                 "blank",
                 GAUGE,
-                "1 while this member has no data or lost some, and counts as failed.",
+                "1 while this member's data is missing or incomplete, so that it counts as failed.",
                 replica.isBlank() ? 1 : 0);
         single("members", GAUGE, "Members of the cluster.", status.members().size());
         single(
                 "members_connected",
                 GAUGE,
-                "Members with which this node is connected, itself among them.",
+                "Members connected to this node, including itself.",
                 status.members().stream().filter(NodeStatus.Member::connected).count());
-        single("level", GAUGE, "Which formats the cluster uses.", status.level().now());
-        single("elections_total", COUNTER, "Elections that this node has begun.", status.electionsTotal());
+        single("level", GAUGE, "The cluster's feature level.", status.level().now());
+        single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());
         single(
                 "leader_changes_total",
                 COUNTER,
-                "How often this node saw another member lead than before.",
+                "Leader changes seen by this node.",
                 replica.leaderChangesTotal());
     }
 
     private void log(final NodeStatus status) {
-        single("first_index", GAUGE, "Index of the log's first entry: all before it are trimmed.", status.firstIndex());
+        single("first_index", GAUGE, "Index of the log's first entry; all earlier entries are trimmed.", status.firstIndex());
         single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
-        single("durable_index", GAUGE, "Up to here this node's log is durable.", status.durableIndex());
+        single("durable_index", GAUGE, "Highest index that is durable on this node.", status.durableIndex());
         single(
                 "commit_index",
                 GAUGE,
-                "Up to here entries are committed, as far as this node knows.",
+                "Highest index that this node knows to be committed.",
                 status.commitIndex());
-        single("last_client_index", GAUGE, "Index of the last committed entry of a client.", status.lastClientIndex());
+        single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {
-        metric("trims_total", COUNTER, "Trims that deleted client entries, by their cause.");
+        metric("trims_total", COUNTER, "Trims that deleted client entries, by cause.");
         for (final TrimCause cause : TrimCause.values()) {
             labelled("cause", cause, replica.trims()[cause.ordinal()]);
         }
         single(
                 "retain_free_bytes",
                 GAUGE,
-                "Free space that retention maintains on this disk; 0 if it does not.",
+                "Free space that retention maintains on this disk; 0 if disabled.",
                 status.retained().agreed().freeBytes());
     }
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
-        single("appends_total", COUNTER, "Appends that were answered with an index.", status.appendsTotal());
+        single("appends_total", COUNTER, "Acknowledged appends.", status.appendsTotal());
         single("reads_total", COUNTER, "READ, TAIL and LAST requests.", status.readsTotal());
-        metric("errors_total", COUNTER, "Replies with an error, by its code.");
+        metric("errors_total", COUNTER, "Error replies, by error code.");
         final List<String> codes = ErrorCounts.CODES;
         for (int i = 0; i < codes.size(); i++) {
             labelled("code", codes.get(i), replica.errors()[i]);
@@ -164,18 +164,18 @@ public final class MetricsText {
         if (peers.isEmpty()) {
             return;
         }
-        metric("peer_connected", GAUGE, "1 if this node is connected with that member.");
+        metric("peer_connected", GAUGE, "1 if this node is connected to the peer.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.connected() ? 1 : 0);
         }
         if (!RoleKind.LEADER.toString().equals(status.role())) {
             return;
         }
-        metric("peer_match_index", GAUGE, "On a leader: up to here that member's log is durable.");
+        metric("peer_match_index", GAUGE, "On the leader: highest index that is durable on the peer.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.matchIndex());
         }
-        metric("peer_last_contact_seconds", GAUGE, "On a leader: how long ago that member was heard of.");
+        metric("peer_last_contact_seconds", GAUGE, "On the leader: time since the last message from the peer.");
         for (final NodeStatus.Member peer : peers) {
             if (peer.lastContactMs() != NodeStatus.NEVER) {
                 labelled("peer", peer.id(), peer.lastContactMs() / MS_PER_SECOND);
@@ -191,7 +191,7 @@ public final class MetricsText {
         metric(
                 "peer_acknowledge_duration_seconds",
                 "histogram",
-                "On a leader: from the turn that took an entry until that member had it durably.");
+                "On the leader: time from the loop iteration that accepted an entry until it was durable on the peer.");
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id() != replica.status().nodeId()) {
                 histogram("peer=\"" + members.get(i).id() + "\"", replica.acknowledgements()[i]);
@@ -200,23 +200,23 @@ public final class MetricsText {
     }
 
     private void flushes(final FlushFigures flushes) {
-        metric("flush_duration_seconds", "histogram", "One write to the log's files and their flush.");
+        metric("flush_duration_seconds", "histogram", "Duration of one write to the log files, including the flush.");
         histogram("", flushes.times());
-        single("flushed_bytes_total", COUNTER, "Bytes of the log that were flushed.", flushes.bytesTotal());
+        single("flushed_bytes_total", COUNTER, "Log bytes flushed.", flushes.bytesTotal());
     }
 
     /** These have the names that all programs give them. */
     private void process(final ProcessFigures process) {
         if (process.cpuNs() != ProcessFigures.UNKNOWN) {
-            bare("process_cpu_seconds_total", COUNTER, "Processor time of this process.");
+            bare("process_cpu_seconds_total", COUNTER, "CPU time used by this process.");
             sample(process.cpuNs() / NS_PER_SECOND);
         }
         bareKnown("process_resident_memory_bytes", "Resident memory.", process.residentBytes());
         bareKnown("process_open_fds", "Open file descriptors.", process.openFiles());
-        bareKnown("process_max_fds", "Most file descriptors that may be open.", process.maxFiles());
-        bare("process_start_time_seconds", GAUGE, "Start of this process, in seconds since 1970.");
+        bareKnown("process_max_fds", "Maximum number of open file descriptors.", process.maxFiles());
+        bare("process_start_time_seconds", GAUGE, "Start time of this process, in seconds since the Unix epoch.");
         sample(process.startTimeMs() / MS_PER_SECOND);
-        bare("jvm_gc_collection_seconds", "summary", "Garbage collections.");
+        bare("jvm_gc_collection_seconds", "summary", "Time spent in garbage collection.");
         for (final ProcessFigures.Collector collector : process.collectors()) {
             final String label = "{gc=\"" + escaped(collector.name()) + "\"} ";
             text.append(name)
@@ -227,7 +227,7 @@ public final class MetricsText {
             text.append(name).append("_sum").append(label);
             value(collector.elapsedMs() / MS_PER_SECOND);
         }
-        bare("jvm_memory_used_bytes", GAUGE, "Memory that the JVM uses.");
+        bare("jvm_memory_used_bytes", GAUGE, "Memory used by the JVM.");
         labelled("area", "heap", process.heapBytes());
         labelled("area", "nonheap", process.nonHeapBytes());
     }

@@ -17,7 +17,7 @@ public final class LevelMessages {
     public static String remedy(final int supports, final long needed) {
         return supports >= needed
                 ? "set max-level=" + needed + " on that member, or remove the setting, and restart it"
-                : "start the newer program there";
+                : "upgrade that member";
     }
 
     /** The highest level that all connected members support, including this node. */
@@ -31,40 +31,40 @@ public final class LevelMessages {
 
     /** The error for a command that needs a higher level than the cluster's. */
     public static String tooLow(final NodeStatus status, final String command, final int needed) {
-        return "ERR the cluster is of level " + status.level().now() + ", " + command + " needs " + needed + ": "
-                + obstacle(status, needed);
+        return "ERR the cluster is at feature level " + status.level().now() + ", but " + command + " needs level "
+                + needed + ": " + obstacle(status, needed);
     }
 
     private static String obstacle(final NodeStatus status, final int needed) {
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, needed));
         if (older != null) {
-            return "member " + older.id() + " speaks only " + older.speaks() + ": " + remedy(older.supports(), needed);
+            return "member " + older.id() + " supports only level " + older.speaks() + ": " + remedy(older.supports(), needed);
         }
         if (status.level().next() >= needed) {
-            return "it is being raised; repeat this in a moment";
+            return "the level is being raised; try again shortly";
         }
-        final String command = "LEVEL " + needed + " raises it ";
+        final String command = "LEVEL " + needed + " raises the level ";
         final NodeStatus.Member away = first(status, member -> !member.connected());
         if (away != null) {
             return "member " + away.id() + " is not connected; " + command + "without that member";
         }
         final long risesInMs = status.level().risesInMs();
-        return (risesInMs == NodeStatus.UNKNOWN ? "" : "it rises by itself in " + duration(risesInMs) + "; ") + command
-                + "at once";
+        return (risesInMs == NodeStatus.UNKNOWN ? "" : "it rises automatically in " + duration(risesInMs) + "; ") + command
+                + "immediately";
     }
 
     /** Why the level can't be raised to another one; null if it can. */
     public static @Nullable String refusal(final NodeStatus status, final long wanted) {
         if (wanted > Level.NEWEST) {
-            return "ERR this program knows levels 1 to " + Level.NEWEST + ", not " + wanted;
+            return "ERR this version supports feature levels 1 to " + Level.NEWEST + ", not " + wanted;
         }
         if (wanted < status.level().now()) {
-            return "ERR the cluster is of level " + status.level().now() + ", and a level never falls";
+            return "ERR the cluster is at feature level " + status.level().now() + ", which cannot be lowered";
         }
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, wanted));
         return older == null
                 ? null
-                : "ERR member " + older.id() + " speaks only " + older.speaks() + ": "
+                : "ERR member " + older.id() + " supports only level " + older.speaks() + ": "
                         + remedy(older.supports(), wanted);
     }
 

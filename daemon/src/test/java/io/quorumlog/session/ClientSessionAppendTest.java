@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ClientSessionAppendTest {
     /** To name the own address as that of another leader would be untrue. */
     private static final String CAME_BACK =
-            "-NOLEADER leadership was lost meanwhile and has come back here; nothing was appended, repeat\r\n";
+            "-NOLEADER this node lost and regained leadership; nothing was appended, so try again\r\n";
 
     private final FakeLog log = new FakeLog();
     private final FakeClient client = new FakeClient(FakeClient.sessions(log));

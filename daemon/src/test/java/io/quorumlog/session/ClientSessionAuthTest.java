@@ -314,7 +314,7 @@ class ClientSessionAuthTest {
         assertEquals(
                 NOAUTH_HELLO.repeat(3)
                         + WRONGPASS
-                        + "-NOPROTO versions 2 and 3 of the protocol are spoken here, not '4'\r\n"
+                        + "-NOPROTO the supported protocol versions are 2 and 3, not '4'\r\n"
                         + NOAUTH,
                 client.replies());
         assertTrue(client("reader").line("HELLO 3").replies().startsWith("%7\r\n"));
@@ -328,7 +328,7 @@ class ClientSessionAuthTest {
         assertEquals(
                 "-ERR AUTH <password> called without any password configured for the default user. Are you sure your"
                         + " configuration is correct?\r\n+OK\r\n"
-                        + "-WRONGPASS there is no user but 'default', and no password\r\n+PONG\r\n",
+                        + "-WRONGPASS the only user is 'default', which needs no password\r\n+PONG\r\n",
                 client.replies());
     }
 
@@ -355,8 +355,8 @@ class ClientSessionAuthTest {
 
         assertTrue(far.session.isFinished());
         assertEquals(
-                "-DENIED this node serves only its own machine, because neither users nor tls-ca is set; set one of them,"
-                        + " or anonymous=any if the network is yours\r\n",
+                "-DENIED this node serves only local clients, because neither users nor tls-ca is set;"
+                        + " set one of them, or set anonymous=any if you trust the network\r\n",
                 far.line("APPEND x").replies());
         assertEquals("+PONG\r\n", near.line("PING").replies());
         assertEquals(1, log.lastIndex());

@@ -48,11 +48,11 @@ class ClientSessionErrorTest {
                 "TRANSFER 65536     | -ERR id must be a whole number from 1 to 65535, not '65536'",
                 "READ 1 COUNT 0     | -ERR COUNT must be a whole number from 1 to 9223372036854775807, not '0'",
                 "READ 1 block -0    | -ERR BLOCK must be a whole number from 0 to 9223372036854775807, not '-0'",
-                "READ 1 COUNT       | -ERR COUNT needs a number behind it",
-                "READ 1 COUNT 1 BLOCK | -ERR BLOCK needs a number behind it",
+                "READ 1 COUNT       | -ERR COUNT must be followed by a number",
+                "READ 1 COUNT 1 BLOCK | -ERR BLOCK must be followed by a number",
                 "READ 1 COUNT 1 count 2 | -ERR COUNT is given twice",
                 "READ 1 BLOCK 1 BLOCK 1 | -ERR BLOCK is given twice",
-                "READ 1 5           | -ERR unknown option '5' for 'read': COUNT n and BLOCK ms are known",
+                "READ 1 5           | -ERR unknown option '5' for 'read': expected COUNT n or BLOCK ms",
             })
     void errorSaysWhatIsWrong(final String line, final String error) {
         client.line(line, "PING");
@@ -127,7 +127,7 @@ class ClientSessionErrorTest {
 
         assertEquals(
                 ":2\r\n"
-                        + "-TOOBIG a payload of 1048577 bytes is more than max-entry-bytes=1048576\r\n".repeat(2)
+                        + "-TOOBIG a payload of 1048577 bytes exceeds max-entry-bytes=1048576\r\n".repeat(2)
                         + ":3\r\n",
                 FakeLogs.commitAll(log, client) + FakeLogs.commitAll(log, client));
         assertEquals(3, log.lastIndex());
@@ -158,7 +158,7 @@ class ClientSessionErrorTest {
                         + "-ERR index is too long: 1200000 bytes\r\n"
                         + "-ERR argument 3 is too long: 1200000 bytes\r\n"
                         + "-ERR last is too long: 1200000 bytes\r\n".repeat(2)
-                        + "-TOOBIG a payload of 1200000 bytes is more than max-entry-bytes=1048576\r\n"
+                        + "-TOOBIG a payload of 1200000 bytes exceeds max-entry-bytes=1048576\r\n"
                         + "-ERR argument 1 is too long: 1200000 bytes\r\n",
                 client.allReplies());
     }
@@ -173,8 +173,7 @@ class ClientSessionErrorTest {
         client.send(FakeClient.request(words) + FakeClient.request("PING"));
 
         assertEquals(
-                "-ERR the arguments of 'command' are too long: 1398000 bytes together;"
-                        + " at most 1114112 are read, with their headers\r\n+PONG\r\n",
+                "-ERR the arguments of 'command' are too long: 1398000 bytes in total; the limit is 1114112, including headers\r\n+PONG\r\n",
                 client.allReplies());
     }
 

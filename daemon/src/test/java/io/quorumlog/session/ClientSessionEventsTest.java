@@ -84,9 +84,9 @@ class ClientSessionEventsTest {
 
         assertEquals(
                 "-ERR from must be a whole number from 0 to 9223372036854775807, not 'x'\r\n"
-                        + "-ERR unknown option 'COUNT' for 'events': BLOCK ms is known\r\n"
-                        + "-ERR BLOCK needs a number behind it\r\n"
-                        + "-ERR unknown option '2' for 'events': BLOCK ms is known\r\n"
+                        + "-ERR unknown option 'COUNT' for 'events': expected BLOCK ms\r\n"
+                        + "-ERR BLOCK must be followed by a number\r\n"
+                        + "-ERR unknown option '2' for 'events': expected BLOCK ms\r\n"
                         + "-ERR BLOCK must be a whole number from 0 to 9223372036854775807, not '-1'\r\n",
                 client.replies());
     }

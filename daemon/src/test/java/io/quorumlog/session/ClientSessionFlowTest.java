@@ -128,7 +128,7 @@ class ClientSessionFlowTest {
             proxied.send(header + "APPEND evil\r\n");
 
             assertEquals(
-                    "-ERR Protocol error: the PROXY protocol is not spoken here; turn it off for this port\r\n",
+                    "-ERR Protocol error: the PROXY protocol is not supported; turn it off for this port\r\n",
                     FakeLogs.commitAll(log, proxied));
             assertTrue(proxied.session.isFinished());
             assertTrue(proxied.session.isProxied());

@@ -71,14 +71,14 @@ class ClientSessionHelloTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "HELLO 1                    | -NOPROTO versions 2 and 3 of the protocol are spoken here, not '1'",
-                "HELLO 4                    | -NOPROTO versions 2 and 3 of the protocol are spoken here, not '4'",
-                "HELLO 03                   | -NOPROTO versions 2 and 3 of the protocol are spoken here, not '03'",
-                "HELLO SETNAME me           | -NOPROTO versions 2 and 3 of the protocol are spoken here, not 'SETNAME'",
-                "HELLO 3 AUTH me secret     | -WRONGPASS there is no user but 'default', and no password",
-                "HELLO 3 AUTH default       | -ERR unknown option 'AUTH' for 'hello': AUTH user password and SETNAME name are known",
-                "HELLO 3 SETNAME            | -ERR unknown option 'SETNAME' for 'hello': AUTH user password and SETNAME name are known",
-                "HELLO 3 SETNAME me LIB x   | -ERR unknown option 'LIB' for 'hello': AUTH user password and SETNAME name are known",
+                "HELLO 1                    | -NOPROTO the supported protocol versions are 2 and 3, not '1'",
+                "HELLO 4                    | -NOPROTO the supported protocol versions are 2 and 3, not '4'",
+                "HELLO 03                   | -NOPROTO the supported protocol versions are 2 and 3, not '03'",
+                "HELLO SETNAME me           | -NOPROTO the supported protocol versions are 2 and 3, not 'SETNAME'",
+                "HELLO 3 AUTH me secret     | -WRONGPASS the only user is 'default', which needs no password",
+                "HELLO 3 AUTH default       | -ERR unknown option 'AUTH' for 'hello': expected AUTH user password or SETNAME name",
+                "HELLO 3 SETNAME            | -ERR unknown option 'SETNAME' for 'hello': expected AUTH user password or SETNAME name",
+                "HELLO 3 SETNAME me LIB x   | -ERR unknown option 'LIB' for 'hello': expected AUTH user password or SETNAME name",
             })
     void greetingThatIsRefusedChangesNothing(final String line, final String error) {
         log.follows(2, 0);

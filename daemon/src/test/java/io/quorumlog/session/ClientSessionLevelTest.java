@@ -44,7 +44,7 @@ class ClientSessionLevelTest {
 
         client.line("LEVEL 2");
 
-        assertEquals("-ERR member 3 speaks only 1: start the newer program there\r\n", client.replies());
+        assertEquals("-ERR member 3 supports only level 1: upgrade that member\r\n", client.replies());
     }
 
     @Test
@@ -53,7 +53,7 @@ class ClientSessionLevelTest {
 
         client.line("LEVEL 2", "LEVEL 1");
 
-        assertEquals(":3\r\n-ERR the cluster is of level 2, and a level never falls\r\n", client.replies());
+        assertEquals(":3\r\n-ERR the cluster is at feature level 2, which cannot be lowered\r\n", client.replies());
         assertEquals(1, log.lastIndex());
     }
 
@@ -62,8 +62,8 @@ class ClientSessionLevelTest {
         client.line("LEVEL 3", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
 
         assertEquals(
-                "-ERR this program knows levels 1 to 2, not 3\r\n"
-                        + "-ERR this program knows levels 1 to 2, not 9223372036854775807\r\n"
+                "-ERR this version supports feature levels 1 to 2, not 3\r\n"
+                        + "-ERR this version supports feature levels 1 to 2, not 9223372036854775807\r\n"
                         + "-ERR level must be a whole number from 1 to 2, not '0'\r\n"
                         + "-ERR level must be a whole number from 1 to 2, not 'x'\r\n",
                 client.replies());

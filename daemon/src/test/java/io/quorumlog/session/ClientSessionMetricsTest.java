@@ -74,7 +74,7 @@ class ClientSessionMetricsTest {
         client.line("METRICS", "PING");
 
         final String replies = client.replies();
-        assertTrue(replies.startsWith("-ERR there is no memory for the metrics now"), replies);
+        assertTrue(replies.startsWith("-ERR not enough memory for the metrics"), replies);
         assertTrue(replies.endsWith("\r\n+PONG\r\n"), replies);
     }
 

@@ -137,7 +137,7 @@ class ClientSessionSentinelTest {
     @Test
     void withoutALeaderForLongTheNextSentinelIsAsked() {
         final String[] questions = {"get-master-addr-by-name quorumlog", "MASTERS", "MASTER quorumlog"};
-        final String[] answers = {"*-1", "*0", "-IDONTKNOW no leader is known now; ask another member"};
+        final String[] answers = {"*-1", "*0", "-IDONTKNOW no leader is currently known; ask another member"};
         log.follows(2, 0);
         for (int i = 0; i < questions.length; i++) {
             client.line("SENTINEL " + questions[i]).turn();

@@ -266,7 +266,7 @@ class ClientSessionSubscriberTest {
     void channelsAreBounded() {
         final String[] many = new String[2 + Subscriptions.MOST];
         Arrays.setAll(many, i -> i == 0 ? "SUBSCRIBE" : "c" + i);
-        final String tooMany = "-ERR too many channels: a connection can subscribe to 32\r\n";
+        final String tooMany = "-ERR too many channels: a connection can subscribe to at most 32\r\n";
 
         client.send(request(many));
         assertEquals(tooMany, client.replies());
@@ -274,7 +274,7 @@ class ClientSessionSubscriberTest {
         client.send(request(many));
         assertEquals(tooMany, client.replies());
         client.send(request("PSUBSCRIBE", "x", "y".repeat(129)));
-        assertEquals("-ERR a channel's name is too long: 129 bytes, at most 128\r\n", client.replies());
+        assertEquals("-ERR channel name is too long: 129 bytes; the limit is 128\r\n", client.replies());
 
         client.line("PING");
         assertEquals("+PONG\r\n", client.replies());

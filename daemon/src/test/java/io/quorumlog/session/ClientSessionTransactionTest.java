@@ -11,10 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** MULTI: all or nothing, and as there is no all, nothing. */
 class ClientSessionTransactionTest {
     private static final String MULTI =
-            "-ERR transactions are not supported: nothing is carried out until EXEC or DISCARD ends this one\r\n";
+            "-ERR transactions are not supported: no command is executed until you send EXEC or DISCARD\r\n";
     private static final String BEHIND =
-            "-ERR not carried out: transactions are not supported, and MULTI came before; EXEC or DISCARD ends it\r\n";
-    private static final String EXEC = "-EXECABORT transactions are not supported: nothing was carried out\r\n";
+            "-ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI\r\n";
+    private static final String EXEC = "-EXECABORT transactions are not supported: nothing was executed\r\n";
 
     private final FakeLog log = new FakeLog();
     private final FakeClient client = new FakeClient(FakeClient.sessions(log));
@@ -100,7 +100,7 @@ class ClientSessionTransactionTest {
 
         assertEquals(
                 "-ERR EXEC without MULTI\r\n-ERR DISCARD without MULTI\r\n"
-                        + "-ERR transactions are not supported: APPENDIF appends on a condition\r\n+OK\r\n"
+                        + "-ERR transactions are not supported: use APPENDIF for a conditional append\r\n+OK\r\n"
                         + "-ERR wrong number of arguments for 'multi'\r\n+PONG\r\n",
                 client.replies());
     }

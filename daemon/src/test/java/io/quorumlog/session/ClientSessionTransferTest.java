@@ -48,7 +48,7 @@ class ClientSessionTransferTest {
         log.transferring = false;
 
         assertEquals(
-                "-ERR member 2 could not take over: member 1 leads\r\n",
+                "-ERR member 2 could not take over: member 1 is the leader\r\n",
                 client.turn().replies());
     }
 
@@ -60,7 +60,7 @@ class ClientSessionTransferTest {
         log.follows(3, 3);
 
         assertEquals(
-                "-ERR member 2 could not take over: member 3 leads\r\n",
+                "-ERR member 2 could not take over: member 3 is the leader\r\n",
                 client.turn().replies());
     }
 
@@ -74,7 +74,7 @@ class ClientSessionTransferTest {
         log.afterMs(1);
 
         assertEquals(
-                "-UNCERTAIN it is not known yet whether member 2 takes over\r\n+PONG\r\n",
+                "-UNCERTAIN it is not yet known whether member 2 will take over\r\n+PONG\r\n",
                 client.turn().replies());
     }
 

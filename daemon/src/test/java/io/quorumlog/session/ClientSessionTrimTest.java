@@ -118,7 +118,7 @@ class ClientSessionTrimTest {
     private void refused(final String reason) {
         client.line("TRIM 1");
 
-        assertEquals("-ERR the cluster is of level 1, TRIM needs 2: " + reason + "\r\n", client.replies());
+        assertEquals("-ERR the cluster is at feature level 1, but TRIM needs level 2: " + reason + "\r\n", client.replies());
         assertEquals(3, log.lastIndex());
     }
 
@@ -129,7 +129,7 @@ class ClientSessionTrimTest {
         log.connectedMembers = 0b111;
         log.speaks[2] = 1;
 
-        refused("member 3 speaks only 1: start the newer program there");
+        refused("member 3 supports only level 1: upgrade that member");
     }
 
     @Test
@@ -137,7 +137,7 @@ class ClientSessionTrimTest {
         log.level = 1;
         log.nextLevel = 1;
 
-        refused("member 2 is not connected; LEVEL 2 raises it without that member");
+        refused("member 2 is not connected; LEVEL 2 raises the level without that member");
     }
 
     @Test
@@ -146,10 +146,10 @@ class ClientSessionTrimTest {
         log.nextLevel = 1;
         log.connectedMembers = 0b111;
         log.levelRisesInMs = 22 * 3_600_000L + 1;
-        refused("it rises by itself in 23 h; LEVEL 2 raises it at once");
+        refused("it rises automatically in 23 h; LEVEL 2 raises the level immediately");
 
         log.levelRisesInMs = 0;
-        refused("it rises by itself in 1 min; LEVEL 2 raises it at once");
+        refused("it rises automatically in 1 min; LEVEL 2 raises the level immediately");
     }
 
     @Test
@@ -157,6 +157,6 @@ class ClientSessionTrimTest {
         log.level = 1;
         log.connectedMembers = 0b111;
 
-        refused("it is being raised; repeat this in a moment");
+        refused("the level is being raised; try again shortly");
     }
 }

@@ -24,57 +24,57 @@ public enum Command {
             .endsWithPayload()
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
-            .help("payload", "adds an entry, answers its index once it is committed")),
+            .help("payload", "appends an entry and returns its index once it is committed")),
     APPENDIF(arguments(2, 2)
             .first("last")
             .endsWithPayload()
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
-            .help("last payload", "the same, if the log's last client entry has index last (0: empty log)")),
+            .help("last payload", "appends only if the last client entry has index last (0: empty log)")),
     READ(arguments(1, 5)
             .first("from")
             .flags(IN_CLI)
             .help(
                     "from [COUNT n] [BLOCK ms]",
-                    "committed entries from an index on; BLOCK waits for the first (0: ever)")),
+                    "reads committed entries from an index; BLOCK waits for one (0: forever)")),
     TAIL(arguments(1, 1)
             .first("from")
             .flags(IN_CLI)
-            .help("from", "every entry from an index on, as it commits; the next request ends it")),
+            .help("from", "streams entries from an index as they commit, until the next request")),
     LAST(arguments(0, 0)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
-            .help("", "index of the last committed client entry (0: none)")),
-    PING(arguments(0, 1).flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI).help("[text]", "PONG, or the text")),
-    ECHO(arguments(1, 1).flags(ECHOES_TEXT, IN_CLI).help("text", "the text")),
-    STATUS(arguments(0, ANY).flags(IN_CLI).help("[section ...]", "the node, its log, traffic and members")),
+            .help("", "returns the index of the last committed client entry (0: none)")),
+    PING(arguments(0, 1).flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI).help("[text]", "returns PONG, or the text")),
+    ECHO(arguments(1, 1).flags(ECHOES_TEXT, IN_CLI).help("text", "returns the text")),
+    STATUS(arguments(0, ANY).flags(IN_CLI).help("[section ...]", "shows the state of the node, its log, traffic and members")),
     INFO(arguments(0, ANY).flags(IDENTIFIES_LIBRARY).help("[section ...]", "the same as STATUS")),
-    METRICS(arguments(0, 0).help("", "figures and histograms, in Prometheus' text format")),
-    LEADER(arguments(0, 0).flags(IN_CLI).help("", "id and client address of the leader")),
-    MEMBERS(arguments(0, 0).flags(IN_CLI).help("", "id, peer address, client address and role of each member")),
+    METRICS(arguments(0, 0).help("", "returns metrics in the Prometheus text format")),
+    LEADER(arguments(0, 0).flags(IN_CLI).help("", "returns the leader's ID and client address")),
+    MEMBERS(arguments(0, 0).flags(IN_CLI).help("", "lists each member's ID, peer address, client address and role")),
     EVENTS(arguments(0, 3)
             .first("from")
             .help(
                     "[from] [BLOCK ms]",
-                    "elections as this node saw them, and its connections: number, microseconds, text")),
+                    "lists this node's election and connection events: number, microseconds, text")),
     TRANSFER(arguments(1, 1)
             .first("id")
             .needs(Permission.ADMIN)
             .flags(LEADER_ONLY, IN_CLI)
-            .help("id", "hands leadership to a member, answers once that leads")),
+            .help("id", "transfers leadership to a member and waits until it leads")),
     TRIM(arguments(1, 1)
             .first("index")
             .needs(Permission.ADMIN)
             .flags(LEADER_ONLY, IN_CLI)
-            .help("index", "drops all entries below an index, answers the first index that is left")),
+            .help("index", "deletes all entries below an index and returns the new first index")),
     LEVEL(arguments(0, 1)
             .first("level")
             .flags(ADMIN_WITH_ARGUMENT, IN_CLI)
-            .help("[n]", "the cluster's level, and the highest that is possible now; n raises it, on the leader")),
-    HELP(arguments(0, 0).flags(IN_CLI).help("", "this text")),
-    COMMAND(arguments(0, ANY).help("[DOCS ...]", "empty: for redis-cli")),
-    CLIENT(arguments(1, ANY).flags(IDENTIFIES_LIBRARY).help("SETNAME|SETINFO ...", "OK: for client libraries")),
-    SELECT(arguments(1, 1).first("index").help("0", "OK: for client libraries")),
-    AUTH(arguments(1, 2).needs(Permission.NONE).help("[user] password", "says who you are")),
+            .help("[n]", "returns the current and highest possible feature level; n raises it (on the leader)")),
+    HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
+    COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
+    CLIENT(arguments(1, ANY).flags(IDENTIFIES_LIBRARY).help("SETNAME|SETINFO ...", "returns OK, for client libraries")),
+    SELECT(arguments(1, 1).first("index").help("0", "returns OK, for client libraries")),
+    AUTH(arguments(1, 2).needs(Permission.NONE).help("[user] password", "authenticates the connection")),
     QUIT(arguments(0, 0)
             .needs(Permission.NONE)
             .flags(ALLOWED_IN_MULTI, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)

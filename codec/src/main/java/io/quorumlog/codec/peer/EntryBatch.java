@@ -49,15 +49,16 @@ public final class EntryBatch {
             }
             final byte kind = source.getByte(offset + done + LogRecord.KIND_OFFSET);
             if (!RecordKind.isEntry(kind)) {
-                return "record of kind " + kind + " is no entry";
+                return "record of kind " + kind + " is not an entry";
             }
             final byte version = source.getByte(offset + done + LogRecord.VERSION_OFFSET);
             if (version < 1 || version > LogRecord.VERSION) {
-                return "entry of version " + Byte.toUnsignedInt(version) + "; " + LogRecord.VERSION + " can be read";
+                return "entry of version " + Byte.toUnsignedInt(version) + "; the newest supported version is "
+                        + LogRecord.VERSION;
             }
             final long index = source.getLong(offset + done + LogRecord.INDEX_OFFSET, LITTLE_ENDIAN);
             if (kind == RecordKind.CLUSTER && index != 1) {
-                return "entry " + index + " is a cluster's identity, which only the first can be";
+                return "entry " + index + " contains a cluster ID, which is allowed only in the first entry";
             }
             if (!RecordKind.isLengthRight(kind, recordLength - LogRecord.HEADER_LENGTH)) {
                 return "entry " + index + " of kind " + kind + " has " + recordLength + " bytes";

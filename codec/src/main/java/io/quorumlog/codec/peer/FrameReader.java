@@ -45,7 +45,7 @@ public final class FrameReader {
     private ProtocolException refusal(final int length) {
         final String message = "frame of " + Integer.toUnsignedString(length) + " bytes; max-entry-bytes="
                 + limits.maxEntryBytes() + " allows " + (PeerMessage.HEADER_LENGTH - SIZE_OF_INT) + " to "
-                + (limits.maxFrameBytes() - SIZE_OF_INT) + ", and is to be alike on all members";
+                + (limits.maxFrameBytes() - SIZE_OF_INT) + ", and must be the same on all members";
         return length > limits.maxFrameBytes() - SIZE_OF_INT && length <= PeerLimits.LARGEST_FRAME_BYTES - SIZE_OF_INT
                 ? new FrameTooLargeException(length + SIZE_OF_INT, message)
                 : new ProtocolException(message);

@@ -74,7 +74,7 @@ public final class StartLog extends PeerMessage {
         if (length < LogRecord.HEADER_LENGTH
                 || LogRecord.lengthAt(source, frameOffset + LENGTH, length) != length
                 || source.getByte(frameOffset + LENGTH + LogRecord.KIND_OFFSET) != RecordKind.FILE_STATE) {
-            return "StartLog of " + frameLength + " bytes without the state that a log begins with";
+            return "StartLog of " + frameLength + " bytes lacks the log's initial state";
         }
         return null;
     }

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * take the answers for those to its own first request.
  */
 final class ProxyHeader {
-    static final String REFUSAL = "the PROXY protocol is not spoken here; turn it off for this port";
+    static final String REFUSAL = "the PROXY protocol is not supported; turn it off for this port";
 
     private static final byte[][] TEXTS = {ascii("PROXY TCP4 "), ascii("PROXY TCP6 "), ascii("PROXY UNKNOWN")};
 

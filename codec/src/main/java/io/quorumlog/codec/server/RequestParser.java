@@ -429,7 +429,7 @@ public final class RequestParser {
 
     private int bulkEnds(byte b, char expected, State next, int index) {
         if (b != expected) {
-            return fail("expected CR LF behind a bulk string", index);
+            return fail("expected CR LF after a bulk string", index);
         }
         state = next;
         if (expected == '\n') {

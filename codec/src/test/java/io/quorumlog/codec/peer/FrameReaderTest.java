@@ -90,7 +90,7 @@ final class FrameReaderTest {
         final ProtocolException refusal = assertThrows(ProtocolException.class, () -> reader.frameLength(buffer, 0, 4));
         assertTrue(
                 refusal.getMessage().contains("max-entry-bytes=1024")
-                        && refusal.getMessage().contains("alike"),
+                        && refusal.getMessage().contains("must be the same"),
                 refusal.getMessage());
     }
 
@@ -106,7 +106,7 @@ final class FrameReaderTest {
     @ParameterizedTest
     @ValueSource(bytes = {0, RecordKind.LAST_ENTRY_KIND + 1, 31, RecordKind.HARD_STATE, RecordKind.FILE_HEADER, -1})
     void recordThatIsNoKnownEntryIsRefused(final byte kind) {
-        assertRefused(encode(RecordKind.CLIENT, kind), "is no entry");
+        assertRefused(encode(RecordKind.CLIENT, kind), "is not an entry");
     }
 
     /** The mistake: a follower keeps what it can't read when it starts the next time. */
@@ -128,7 +128,7 @@ final class FrameReaderTest {
     @Test
     void clustersIdentityIsTheFirstEntryOrNone() {
         final int length = encode(RecordKind.CLUSTER);
-        assertRefused(length, "entry 10 is a cluster's identity");
+        assertRefused(length, "entry 10 contains a cluster ID");
 
         buffer.putLong(AppendEntries.LENGTH + LogRecord.INDEX_OFFSET, 1, LITTLE_ENDIAN);
         assertEquals(length, reader.message(buffer, 0, length).frameLength());

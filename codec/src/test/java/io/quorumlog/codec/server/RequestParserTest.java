@@ -48,12 +48,12 @@ class RequestParserTest {
                 arguments("*1\r\n$67108865\r\n", "invalid bulk length"),
                 arguments("*1\r\n$4294967300\r\n", "invalid bulk length"),
                 arguments("*1\r\n$18446744073709551620\r\n", "invalid bulk length"),
-                arguments("*1\r\n$4\r\nPINGS\r\n", "expected CR LF behind a bulk string"),
-                arguments("*1\r\n$4\r\nPING\n", "expected CR LF behind a bulk string"),
-                arguments("*1\r\n$4\r\nPING\r\r", "expected CR LF behind a bulk string"),
+                arguments("*1\r\n$4\r\nPINGS\r\n", "expected CR LF after a bulk string"),
+                arguments("*1\r\n$4\r\nPING\n", "expected CR LF after a bulk string"),
+                arguments("*1\r\n$4\r\nPING\r\r", "expected CR LF after a bulk string"),
                 arguments("*2\r\n$6\r\nAPPEND\r\n$x\r\n", "invalid bulk length"),
                 arguments("*2\r\n$6\r\nAPPEND\r\n+3\r\nabc\r\n", "expected '$', got '+'"),
-                arguments("*2\r\n$6\r\nAPPEND\r\r$3\r\nabc\r\n", "expected CR LF behind a bulk string"));
+                arguments("*2\r\n$6\r\nAPPEND\r\r$3\r\nabc\r\n", "expected CR LF after a bulk string"));
     }
 
     @ParameterizedTest
@@ -142,7 +142,7 @@ class RequestParserTest {
         assertEquals(List.of("inline [PING]", error), found(MAX_PAYLOAD, "PING\r\n" + hello));
     }
 
-    private static final String PROXY_ERROR = "error the PROXY protocol is not spoken here; turn it off for this port";
+    private static final String PROXY_ERROR = "error the PROXY protocol is not supported; turn it off for this port";
 
     /** Version 2 comes with the binary addresses of an IPv4 connection. */
     private static final String PROXY_2 =
@@ -298,7 +298,7 @@ class RequestParserTest {
     @Test
     void textWithoutItsEndIsAProtocolError() {
         assertEquals(
-                List.of("error expected CR LF behind a bulk string"),
+                List.of("error expected CR LF after a bulk string"),
                 found(100, "*2\r\n$4\r\nECHO\r\n$5000\r\n" + "x".repeat(5001) + "\r\n"));
     }
 

@@ -50,7 +50,7 @@ final class SlowParser {
         SlowParser parser = new SlowParser(maxPayloadBytes, Bytes.string(input));
         boolean isProxied = parser.rest.startsWith("\r\n\r\n\0\r\n");
         if (isProxied || PROXY.matcher(parser.rest).matches() && parser.rest.indexOf('\n') < 65536) {
-            String error = "error the PROXY protocol is not spoken here; turn it off for this port";
+            String error = "error the PROXY protocol is not supported; turn it off for this port";
             return isProxied ? List.of("empty", "empty", error) : List.of(error);
         }
         try {
@@ -140,7 +140,7 @@ final class SlowParser {
             arguments.add(rest.substring(0, length));
             rest = rest.substring(length);
             if (!"\r\n".startsWith(rest.substring(0, Math.min(2, rest.length())))) {
-                throw new Malformed("expected CR LF behind a bulk string");
+                throw new Malformed("expected CR LF after a bulk string");
             }
             if (rest.length() < 2) {
                 throw new Incomplete();

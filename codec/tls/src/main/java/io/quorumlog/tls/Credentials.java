@@ -124,8 +124,8 @@ record Credentials(
     private static String invalidity(final X509Certificate certificate, final Instant now) {
         final Instant notBefore = certificate.getNotBefore().toInstant();
         return now.isBefore(notBefore)
-                ? "is valid only from " + notBefore + " on; is this machine's clock right?"
-                : "has expired on " + certificate.getNotAfter().toInstant();
+                ? "is not valid until " + notBefore + "; check this machine's clock"
+                : "expired on " + certificate.getNotAfter().toInstant();
     }
 
     private static KeyManager[] keyManagers(final Identity own) throws GeneralSecurityException, IOException {

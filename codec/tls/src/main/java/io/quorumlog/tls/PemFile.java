@@ -32,14 +32,14 @@ record PemFile(String setting, Path path, byte[] content) {
     static PemFile read(final String setting, final Path path) throws IOException {
         try {
             if (Files.size(path) > MOST_BYTES) {
-                throw new IOException(setting + "=" + path + ": is larger than any certificate or key");
+                throw new IOException(setting + "=" + path + ": is too large to be a certificate or key");
             }
             return new PemFile(setting, path, Files.readAllBytes(path));
         } catch (final NoSuchFileException e) {
             throw new IOException(setting + "=" + path + ": there is no such file", e);
         } catch (final AccessDeniedException e) {
             throw new IOException(
-                    setting + "=" + path + ": may not be read by user " + System.getProperty("user.name"), e);
+                    setting + "=" + path + ": is not readable by user " + System.getProperty("user.name"), e);
         } catch (final IOException e) {
             throw e.getMessage() != null && e.getMessage().startsWith(setting)
                     ? e
@@ -72,7 +72,7 @@ record PemFile(String setting, Path path, byte[] content) {
         if (!fields.isEmpty() && fields.get(0).tag() == Der.SEQUENCE) {
             return List.of(certificate(content));
         }
-        throw wrong("holds no certificate (-----BEGIN CERTIFICATE-----)");
+        throw wrong("contains no certificate (-----BEGIN CERTIFICATE-----)");
     }
 
     private X509Certificate certificate(final byte[] der) throws IOException {
@@ -80,7 +80,7 @@ record PemFile(String setting, Path path, byte[] content) {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (final CertificateException e) {
-            throw wrong("holds a damaged certificate: " + e.getMessage());
+            throw wrong("contains a damaged certificate: " + e.getMessage());
         }
     }
 
@@ -93,10 +93,10 @@ record PemFile(String setting, Path path, byte[] content) {
                 continue;
             }
             if (label.startsWith("ENCRYPTED")) {
-                throw needsConversion("holds an encrypted key in PKCS#8", "pkey");
+                throw needsConversion("contains an encrypted key in PKCS#8", "pkey");
             }
             if (blocks.group(2).contains("Proc-Type:")) {
-                throw needsConversion("holds an encrypted key in OpenSSL's traditional format", "pkey");
+                throw needsConversion("contains an encrypted key in OpenSSL's traditional format", "pkey");
             }
             final EncodedKey key = EncodedKey.parse(decoded(blocks));
             if (key == null) {
@@ -109,11 +109,11 @@ record PemFile(String setting, Path path, byte[] content) {
         if (fields.size() == 2
                 && fields.get(0).tag() == Der.SEQUENCE
                 && fields.get(1).tag() == Der.OCTET_STRING) {
-            throw needsConversion("holds an encrypted key in PKCS#8", "pkcs8 -inform der");
+            throw needsConversion("contains an encrypted key in PKCS#8", "pkcs8 -inform der");
         }
         final EncodedKey key = EncodedKey.parse(content);
         if (key == null) {
-            throw wrong("holds no key (-----BEGIN PRIVATE KEY-----)");
+            throw wrong("contains no key (-----BEGIN PRIVATE KEY-----)");
         }
         return key;
     }
@@ -125,7 +125,7 @@ record PemFile(String setting, Path path, byte[] content) {
         }
         final List<Der> fields = Der.sequence(content);
         if (fields.size() > 1 && Arrays.equals(fields.get(0).content(), PKCS12_VERSION)) {
-            throw needsConversion("is in PKCS#12 (an old one needs the option -legacy below)", "pkcs12 " + selection);
+            throw needsConversion("is in PKCS#12 (for an old file, add -legacy to the following command)", "pkcs12 " + selection);
         }
     }
 
@@ -144,7 +144,7 @@ record PemFile(String setting, Path path, byte[] content) {
         try {
             return Base64.getMimeDecoder().decode(block.group(2));
         } catch (final IllegalArgumentException e) {
-            throw wrong("holds a damaged block: " + e.getMessage());
+            throw wrong("contains a damaged block: " + e.getMessage());
         }
     }
 

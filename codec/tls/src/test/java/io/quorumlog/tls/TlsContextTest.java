@@ -80,7 +80,7 @@ final class TlsContextTest {
                 "early", Instant.now().plusSeconds(4), Instant.now().plusSeconds(600));
         assertFalse(context.renew());
         assertSays(
-                "is valid only from",
+                "is not valid until",
                 assertThrows(IOException.class, context::renew).getMessage());
         assertSame(first, context.current());
 
@@ -114,8 +114,8 @@ final class TlsContextTest {
         final TestCertificates.Pair other = certificates.local("other");
         assertSays("there is no such file", refusal(directory.resolve("nowhere.crt"), own.key(), null));
         assertSays("is not the key of tls-cert=", refusal(own.cert(), other.key(), null));
-        assertSays("holds no certificate", refusal(own.key(), own.key(), null));
-        assertSays("holds no key", refusal(own.cert(), own.cert(), null));
+        assertSays("contains no certificate", refusal(own.key(), own.key(), null));
+        assertSays("contains no key", refusal(own.cert(), own.cert(), null));
         assertSays("tls-ca=", refusal(null, null, own.key()));
 
         final Path damaged = directory.resolve("damaged.key");

@@ -94,8 +94,8 @@ public final class ControlCommands {
                 case REPLACED -> replies.notLeader(context.log());
                 case TRIMMED, UNCERTAIN ->
                     replies.error(
-                            "UNCERTAIN leadership was lost before this was committed: it may or may not come into force;"
-                                    + " it does no harm to repeat it");
+                            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect;"
+                                    + " it is safe to retry");
                 case OPEN -> {
                     return false;
                 }

@@ -29,7 +29,7 @@ public final class MetricsCommand implements ActiveCommand {
         if (room == 0) {
             text = null;
         } else if (room < ReplyOutput.MAX_CLAIM_BYTES) {
-            context.replies().error("ERR there is no memory for the metrics now: clients don't read their replies");
+            context.replies().error("ERR not enough memory for the metrics: clients are not reading their replies");
             isOver = true;
         } else {
             if (text == null) {

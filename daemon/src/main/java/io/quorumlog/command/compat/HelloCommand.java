@@ -43,7 +43,7 @@ public final class HelloCommand {
         final long version = namesVersion ? request.argumentAsLong(1) : replies.isResp3() ? 3 : 2;
         if (version != 2 && version != 3) {
             return context.fail(
-                    "NOPROTO versions 2 and 3 of the protocol are spoken here, not '" + request.echo(1) + "'");
+                    "NOPROTO the supported protocol versions are 2 and 3, not '" + request.echo(1) + "'");
         }
         final String refusal = refusal(request, context);
         if (refusal != null) {
@@ -81,7 +81,7 @@ public final class HelloCommand {
                 i += 2;
             } else {
                 return "ERR unknown option '" + request.echo(i)
-                        + "' for 'hello': AUTH user password and SETNAME name are known";
+                        + "' for 'hello': expected AUTH user password or SETNAME name";
             }
         }
         final String refusal = auth == 0 ? null : ConnectionCommands.logIn(request, auth + 1, context);

@@ -100,7 +100,7 @@ public final class SentinelCommands {
     private static void master(final ReplicatedLog log, final Replies replies) {
         final int leaderId = log.reachableLeaderId();
         if (leaderId == 0) {
-            replies.error("IDONTKNOW no leader is known now; ask another member");
+            replies.error("IDONTKNOW no leader is currently known; ask another member");
         } else {
             describe(masterFields(log.status(), leaderId), replies);
         }

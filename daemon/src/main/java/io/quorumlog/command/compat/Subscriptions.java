@@ -106,11 +106,11 @@ public final class Subscriptions {
     private @Nullable String refusal(final Request request, final boolean adds) {
         final int names = request.argumentCount() - 1 + (adds ? channels.size() + patterns.size() : 0);
         if (names > MOST) {
-            return "ERR too many channels: a connection can subscribe to " + MOST;
+            return "ERR too many channels: a connection can subscribe to at most " + MOST;
         }
         for (int i = 1; i < request.argumentCount(); i++) {
             if (request.argumentLength(i) > LONGEST_NAME_BYTES) {
-                return "ERR a channel's name is too long: " + request.argumentLength(i) + " bytes, at most "
+                return "ERR channel name is too long: " + request.argumentLength(i) + " bytes; the limit is "
                         + LONGEST_NAME_BYTES;
             }
         }

@@ -10,20 +10,20 @@ import io.quorumlog.command.Outcome;
 public final class TransactionCommands {
     /** The error for a command after MULTI. */
     public static final String NOT_RUN =
-            "ERR not carried out: transactions are not supported, and MULTI came before; EXEC or DISCARD ends it";
+            "ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI";
 
     private TransactionCommands() {}
 
     public static Outcome multi(final CommandContext context) {
         context.setInTransaction(true);
         return context.fail(
-                "ERR transactions are not supported: nothing is carried out until EXEC or DISCARD ends this one");
+                "ERR transactions are not supported: no command is executed until you send EXEC or DISCARD");
     }
 
     public static Outcome exec(final CommandContext context) {
         return context.fail(
                 end(context)
-                        ? "EXECABORT transactions are not supported: nothing was carried out"
+                        ? "EXECABORT transactions are not supported: nothing was executed"
                         : "ERR EXEC without MULTI");
     }
 
@@ -32,7 +32,7 @@ public final class TransactionCommands {
     }
 
     public static Outcome watch(final CommandContext context) {
-        return context.fail("ERR transactions are not supported: APPENDIF appends on a condition");
+        return context.fail("ERR transactions are not supported: use APPENDIF for a conditional append");
     }
 
     /** Returns whether a transaction was open. */

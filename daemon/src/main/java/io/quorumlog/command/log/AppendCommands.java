@@ -88,11 +88,11 @@ public final class AppendCommands {
                     case REPLACED -> replies.notLeader(context.log());
                     case TRIMMED ->
                         replies.error("UNCERTAIN leadership was lost, and entry " + slot.number()
-                                + " is trimmed: it may or may not have been that of term " + slot.term());
+                                + " is trimmed: it may or may not have been your entry of term " + slot.term());
                     case UNCERTAIN ->
                         replies.error("UNCERTAIN leadership was lost before entry " + slot.number() + " of term "
                                 + slot.term()
-                                + " was committed: it may or may not be in the log; read it before you repeat");
+                                + " was committed: it may or may not be in the log; read that index before you retry");
                     case OPEN -> {
                         return false;
                     }
