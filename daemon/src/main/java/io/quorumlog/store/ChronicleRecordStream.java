@@ -19,12 +19,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The stream of records on Chronicle Queue files. Chronicle makes the files, and goes from one to the next. A record is
- * a document of its own. It goes into the {@linkplain WriteBuffer image} of the current file, which is written into the
- * file before a flush. Reads use the image too. What it does not hold never changes, and is read with
- * {@link ClosedFiles}. No Chronicle tailer reads anything. Nothing is allocated per append or read.
+ * Stores the record stream in Chronicle Queue files, one document per record. Chronicle creates the files and rolls
+ * between them. Records are appended to the {@link WriteBuffer}, which is written to the current file before each flush
+ * and also serves reads. Older records are immutable and are read through {@link ClosedFiles}; no Chronicle tailer is
+ * used. Appends and reads do not allocate.
  *
- * <p>On the loop's thread only, from construction on (Chronicle checks), except for {@link #write} and
+ * <p>Confined to the event-loop thread from construction on (Chronicle checks this), except for {@link #write} and
  * {@link #zeroAhead}.
  */
 public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
@@ -38,26 +38,26 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
     private int currentFile;
-    private long lastDocument; // where the current file's last document begins
+    private long lastDocument; // offset of the current file's last document
     private long lastSeq;
     private volatile long lastHardState = NONE;
 
     /**
-     * Opens Chronicle on a directory that {@link LogDirectory} has put in order.
+     * Opens Chronicle on a directory that {@code LogDirectory} has recovered.
      *
-     * @param currentFile number of the newest file, or of the first to be made
-     * @param end where the newest file's records end, or 0 if it is to be made
+     * @param currentFile number of the newest file, or of the first file to create
+     * @param end end offset of the newest file's records, or 0 if the file must be created
      */
     public ChronicleRecordStream(
             final Path directory,
             final LogSpace space,
-            final FlushMarker flushedNote,
+            final FlushMarker flushMarker,
             final DirectoryWatch watch,
             final int currentFile,
             final long end) {
         this.directory = directory;
         this.space = space;
-        this.flushedNote = flushedNote;
+        this.flushedNote = flushMarker;
         this.watch = watch;
         this.currentFile = currentFile;
         closedFiles = new ClosedFiles(directory);
@@ -71,13 +71,13 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
                     .syncMode(SyncMode.NONE)
                     .timeoutMS(1000)
                     .timeProvider(() -> (long) this.currentFile * FileCycle.CYCLE_MILLIS)
-                    // Never by itself: see below.
+                    // Never refresh the listing automatically: see below.
                     .forceDirectoryListingRefreshIntervalMs(Long.MAX_VALUE)
                     .build();
             queue = opened;
             if (end > 0) {
-                // The appender is to know the newest file only. It would open older ones to see whether they have end
-                // marks, trust what is in them, and lengthen them.
+                // The appender must see only the newest file. Otherwise it would open older files to check for end
+                // marks, trust their content, and extend them.
                 queue.tableStorePut("listing.lowestCycle", currentFile);
             }
             appender = queue.createAppender();
@@ -92,7 +92,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         }
     }
 
-    /** Makes Chronicle begin to use the current file. */
+    /** Makes Chronicle start using the current file. */
     private void beginFile(final long usedEnd, final long oldEnd) {
         final DocumentContext document = appender.writingDocument();
         final long documentOffset;
@@ -129,7 +129,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         final int newEnd = (int) StoreFormat.align(offset + length);
         space.require(newEnd);
         if (image.release()) {
-            // More of this file can now be read from the disk than before.
+            // More of this file must now be read from disk, so cached reads of it may be incomplete.
             closedFiles.forget(currentFile);
         }
         buffer.putInt(newEnd - Integer.BYTES, 0); // clears the bytes between the record and its aligned end
@@ -146,29 +146,25 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     /**
-     * Writes into the files, that is, into the page cache, all that had been appended when this was asked for. There it
-     * survives the process. Any thread.
+     * Writes all records appended before this call to the page cache, where they survive a process crash. Any thread.
      *
-     * @return how many bytes that was
+     * @return the number of bytes written
      */
     public long write() {
         return image.write();
     }
 
-    /** Lets the flush thread keep the page cache for the newest records. */
+    /** Creates the limiter with which the flush thread keeps only the newest records in the page cache. */
     public PageCacheLimiter cachedPages() {
         return new PageCacheLimiter(directory, currentFile, PageCacheLimiter.KEPT_BYTES);
     }
 
-    /**
-     * Writes zeros ahead of the log after a flush, to make the next ones cheaper ({@link ZeroedSpace}). On the flush
-     * thread.
-     */
+    /** Writes zeros ahead of the log to make later flushes cheaper ({@link ZeroedSpace}). Flush thread only. */
     public void zeroAhead(final long flushedBytes) {
         image.zeroAhead(flushedBytes, space);
     }
 
-    /** Where the zeros ahead of the log end, for tests. */
+    /** End offset of the zeros ahead of the log, for tests. */
     long zeroedEnd() {
         return image.zeroedEnd();
     }
@@ -229,7 +225,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     @Override
     public void roll() {
-        // The next file is there if isNextFileReady() was asked before. A new leader's first entry can't wait for that.
+        // The next file already exists if the caller checked isNextFileReady(). A new leader's first entry cannot wait
+        // for that.
         space.requireNext();
         final long oldEnd = endFile();
         watch.check(); // The closed file may hold entries that are not acknowledged yet.
@@ -240,15 +237,15 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         } catch (final StorageException e) {
             throw e;
         } catch (final Throwable t) {
-            throw new StorageException(fileName(currentFile) + ": cannot be begun: " + IoErrors.beneath(t), t);
+            throw new StorageException(fileName(currentFile) + ": cannot be initialized: " + IoErrors.beneath(t), t);
         }
     }
 
     /**
-     * Ends the file as Chronicle would. Chronicle looks for the end mark behind the last document, and finds it there
-     * at once.
+     * Writes the end mark as Chronicle would. Chronicle looks for the mark after the last document and finds it
+     * immediately.
      *
-     * @return where the file ends now
+     * @return the file's new end offset
      */
     private long endFile() {
         final int mark = (int) image.end();
@@ -333,7 +330,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         lastHardState = position;
     }
 
-    /** Position of the last hard state that this process has appended; {@link #NONE} before the first. Any thread. */
+    /** Position of the last hard state that this process appended, or {@link #NONE}. Any thread. */
     public long lastHardState() {
         return lastHardState;
     }
@@ -355,7 +352,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         return FileCycle.fileName(file);
     }
 
-    /** Closes the files. What was appended is in the page cache; to bring it to the disk is the flush thread's duty. */
+    /** Writes appended records to the page cache and closes the files. Flushing is the flush thread's job. */
     @Override
     public void close() {
         try {

@@ -17,13 +17,12 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads records that no longer change: those in the files before the current one, and those in the current file before
- * the {@link WriteBuffer}. They are read into a few buffers. Mapped files would count as this process' memory, gigabytes
- * of it.
+ * Reads immutable records: those in closed files, and those in the current file that precede the {@link WriteBuffer}.
+ * Records are read into a few buffers, because mapped files would add gigabytes to the process's memory usage.
  *
- * <p>A buffer begins where its first reader wanted to read, so a sequential reader fills one after another. The buffer
- * that has been unused for longest is filled next. Records larger than a buffer have one of their own, which grows to
- * the largest met. For sequential readers, what comes next is read ahead ({@link ReadAhead}). One thread.
+ * <p>A buffer starts at the offset that its first reader requested, so a sequential reader fills one buffer after
+ * another. The least recently used buffer is refilled next. Oversized records use a separate buffer, which grows to the
+ * largest record seen. {@link ReadAhead} prefetches for sequential readers. Not thread-safe.
  */
 final class ClosedFiles implements AutoCloseable {
     private static final int MAX_OPEN_FILES = 8;
@@ -59,7 +58,7 @@ final class ClosedFiles implements AutoCloseable {
         head.wrap(offset, LogRecord.HEADER_LENGTH, view);
     }
 
-    /** Whether a record's document begins at an offset. If not, the written part of the file ends there. */
+    /** Whether a record's document starts at the offset. If not, the written part of the file ends there. */
     boolean hasRecord(final int file, final long document) {
         final Window window = find(file, document, StoreFormat.DOCUMENT_HEADER_LENGTH);
         final Window filled = window == null ? fill(windows.useOldest(), file, document, 0) : window;
@@ -76,7 +75,7 @@ final class ClosedFiles implements AutoCloseable {
         return true;
     }
 
-    /** Forgets what was read of a file, because there is more to read in it now. */
+    /** Invalidates the buffers of a file that has grown. */
     void forget(final int file) {
         largeWindow.forget(file);
         for (int i = 0; i < windows.size(); i++) {
@@ -84,7 +83,7 @@ final class ClosedFiles implements AutoCloseable {
         }
     }
 
-    /** Closes the files before this one, and forgets what was read of them. The disk has their space back only then. */
+    /** Closes the files before {@code file} and invalidates their buffers. An open file's space cannot be freed. */
     void closeBefore(final int file) {
         for (int i = 0; i < openFiles.size(); i++) {
             if (openFiles.get(i) != null && openFiles.get(i).file < file) {
@@ -99,7 +98,7 @@ final class ClosedFiles implements AutoCloseable {
     }
 
     static DamagedLogException noRecord(final String name, final long offset) {
-        return new DamagedLogException(name + ": no record at offset " + offset + " where there was one");
+        return new DamagedLogException(name + ": the record at offset " + offset + " is missing or damaged");
     }
 
     private static int checkedLength(final Window window, final int file, final long offset) {
@@ -112,7 +111,7 @@ final class ClosedFiles implements AutoCloseable {
         return length;
     }
 
-    /** A window that holds a record's document header and its first {@code length} bytes. */
+    /** Returns a window that holds a record's document header and its first {@code length} bytes. */
     private Window windowOn(final int file, final long offset, final int length) {
         final long document = offset - StoreFormat.DOCUMENT_HEADER_LENGTH;
         if (document < StoreFormat.FIRST_DOCUMENT) {
@@ -200,7 +199,7 @@ final class ClosedFiles implements AutoCloseable {
         }
     }
 
-    /** Bytes of a file, from {@code start} on. */
+    /** A buffered range of a file, beginning at {@code start}. */
     private static final class Window {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
         private ByteBuffer bytes;
@@ -237,7 +236,7 @@ final class ClosedFiles implements AutoCloseable {
             }
             bytes.clear().limit(wanted);
             while (bytes.hasRemaining() && channel.read(bytes, newStart + bytes.position()) >= 0) {
-                // A read may bring less than was asked for.
+                // A read may return fewer bytes than requested.
             }
             length = bytes.position();
             bytes.clear();

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import org.agrona.CloseHelper;
 
 /**
- * Verifies that the next start would find the files that this node has open: the lock file and the current log file. If
- * they are moved, deleted or replaced, the open files keep accepting entries that no later start can read. So this is
- * checked before every acknowledgement. Thread-safe.
+ * Verifies that the next startup would find the files that this node has open: the lock file and the current log file.
+ * If they are moved, deleted or replaced, the open files keep accepting entries that cannot be read after a restart.
+ * The check therefore runs before every acknowledgement. Thread-safe.
  */
 public final class DirectoryWatch implements AutoCloseable {
     private final Path directory;
@@ -27,7 +27,7 @@ public final class DirectoryWatch implements AutoCloseable {
         }
     }
 
-    /** Watches a log file that has just been opened, in place of the previous one. */
+    /** Watches a newly opened log file instead of the previous one. */
     synchronized void watch(final int file) {
         final Path path = directory.resolve(FileCycle.fileName(file));
         CloseHelper.close(logFile);
@@ -45,10 +45,10 @@ public final class DirectoryWatch implements AutoCloseable {
             throw lost("it is closed", null);
         }
         if (!isUnchanged(lock)) {
-            throw lost("another directory has taken its place while this node ran", null);
+            throw lost("it was replaced by another directory while this node was running", null);
         }
         if (logFile != null && !isUnchanged(logFile)) {
-            throw lost("its file " + logFile.fileName() + " was replaced while this node ran", null);
+            throw lost("its file " + logFile.fileName() + " was replaced while this node was running", null);
         }
     }
 
@@ -62,13 +62,13 @@ public final class DirectoryWatch implements AutoCloseable {
 
     private StorageException gone(final Object name, final IOException e) {
         return lost(
-                "its file " + name + " is gone (" + IoErrors.of(e) + "), as if it had been moved, deleted or unmounted",
+                "its file " + name + " is gone (" + IoErrors.of(e) + ") and may have been moved, deleted or unmounted",
                 e);
     }
 
     private StorageException lost(final String how, final IOException cause) {
         return new StorageException(
-                "data directory " + directory + ": " + how + "; this node acknowledges nothing more", cause);
+                "data directory " + directory + ": " + how + "; this node has stopped acknowledging entries", cause);
     }
 
     @Override

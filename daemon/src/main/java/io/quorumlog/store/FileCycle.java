@@ -10,15 +10,15 @@ import net.openhft.chronicle.queue.RollCycle;
 import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 
 /**
- * Makes Chronicle roll when we decide. A file's number is Chronicle's cycle, and the clock that we show to Chronicle
- * says which cycle it is. Chronicle makes file names from dates only, so in the names a cycle is a second, counted from
- * the beginning of 1970. The {@code R} distinguishes our pattern from those that Chronicle knows.
+ * Lets the store decide when Chronicle rolls. A file's number is its Chronicle cycle, and the store selects the cycle
+ * through the clock that it gives Chronicle. Chronicle derives file names only from dates, so cycle N is named after
+ * second N of the Unix epoch. The {@code R} distinguishes this pattern from Chronicle's built-in patterns.
  *
- * <p>Public for those who read a copy of the files with Chronicle Queue itself: {@code docs/develop/chronicle-queue.md} shows
- * how. Chronicle can't guess the cycle.
+ * <p>This class is public for applications that read a copy of the files with Chronicle Queue, which cannot infer the
+ * roll cycle. See {@code docs/develop/chronicle-queue.md}.
  */
 public final class FileCycle implements RollCycle {
-    /** The only one. */
+    /** The singleton instance. */
     public static final FileCycle INSTANCE = new FileCycle();
 
     /** Number of a log's first file. */
@@ -26,12 +26,12 @@ public final class FileCycle implements RollCycle {
 
     public static final String SUFFIX = ".cq4";
 
-    /** What names end with that only unfinished work has left. */
+    /** Suffix of files that remain only after an interrupted operation. */
     public static final String DISCARDED = ".discard";
 
     static final int CYCLE_MILLIS = 1000;
 
-    /** Chronicle's index tables: with these, one table is enough for a whole file, and it stands before all records. */
+    /** Size of Chronicle's index tables, chosen so that one table, placed before all records, covers a whole file. */
     static final int INDEX_COUNT = 2048;
 
     static final int INDEX_SPACING = 2048;
@@ -44,24 +44,24 @@ public final class FileCycle implements RollCycle {
 
     private FileCycle() {}
 
-    /** Name of the file with a number. */
+    /** Returns the name of the file with this number. */
     public static String fileName(final int file) {
         return NAME.format(Instant.ofEpochSecond(file)) + SUFFIX;
     }
 
-    /** Name under which Chronicle finds a file that was prepared for a number. */
+    /** The name under which Chronicle looks for a preallocated file. */
     static String preparedName(final int file) {
         return NAME.format(Instant.ofEpochSecond(file)) + ".precreated";
     }
 
-    /** Name of a file with a number, once it is to be deleted. Chronicle passes over it, and a start deletes it. */
+    /** The name of a file that is being deleted. Chronicle ignores such files, and startup deletes them. */
     static String discardedName(final int file) {
         return fileName(file) + DISCARDED;
     }
 
     /**
-     * Whether a name is exactly that of a file with some number. A date that does not exist may be taken for another
-     * day, and is no such name.
+     * Whether this is exactly the name of some log file. Rejects nonexistent dates, which the parser may resolve to
+     * another day.
      */
     public static boolean isFileName(final String name) {
         if (!FILE_NAME.matcher(name).matches()) {
@@ -77,7 +77,7 @@ public final class FileCycle implements RollCycle {
         }
     }
 
-    /** Number of the file with a name. */
+    /** Returns the number of the file with this name. */
     public static int fileNumber(final String name) {
         return (int) epochSecond(name);
     }

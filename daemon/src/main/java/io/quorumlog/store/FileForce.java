@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forces files with fdatasync, which covers the dirty pages of every mapping of a file. The current file stays open, so
- * that an error that the kernel has for it is reported here, and not to somebody else. One thread: the flush thread, or
- * at a start the one that opens the log.
+ * Flushes files with fdatasync, which covers the dirty pages of every mapping of a file. The current file stays open so
+ * that the kernel reports its write errors here and not to another caller. Used by one thread: the flush thread or,
+ * during startup, the thread that opens the log.
  */
 public final class FileForce implements Force, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileForce.class);
@@ -51,8 +51,8 @@ public final class FileForce implements Force, AutoCloseable {
     }
 
     /**
-     * Forces the names in a directory to the disk. A folder that another machine shares may not be able to. It is used
-     * all the same, with a warning, as other databases do.
+     * Flushes a directory's entries to disk. A folder shared by another machine may not support this. Like other
+     * databases, the node logs a warning and uses the folder anyway.
      */
     public static void forceDirectory(final Path directory) {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -63,7 +63,7 @@ public final class FileForce implements Force, AutoCloseable {
             }
             if (IS_SAID.compareAndSet(false, true)) {
                 LOG.warn(
-                        "{}: its file system ({}) can't flush a directory: a power failure may take whole files of the log",
+                        "{}: its file system ({}) can't flush a directory: a power failure may lose entire log files",
                         directory,
                         IoErrors.fileSystem(directory));
             }

@@ -20,14 +20,14 @@ import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 
 /**
- * A note, beside the log's files, of how far the log has been flushed: a position and its checksum, 12 bytes. The log's
- * records say the same, but what the newest file says is lost with that file. A log that ends before the noted position
- * has lost records, and no crash does that.
+ * The {@code FLUSHED} file, which records how far the log has been flushed: a position and its checksum, 12 bytes in
+ * all. The log's records hold the same information, but it is lost if the newest log file is lost. A log that ends
+ * before the marked position has lost records, which a crash alone cannot cause.
  *
- * <p>The note is written after the flush. So it may lag behind what was flushed, but is never ahead of it, and needs no
- * flush of its own. A note that a crash left half written counts as none.
+ * <p>The marker is written after the flush, so it may lag but is never ahead, and needs no flush of its own. A torn
+ * marker is treated as missing.
  *
- * <p>The loop hands over positions; the flush thread writes them, once a second at most.
+ * <p>The event loop publishes positions, and the flush thread writes them at most once per second.
  */
 public final class FlushMarker implements AutoCloseable {
     public static final String NAME = StoredFiles.NOTE_NAME;
@@ -49,10 +49,10 @@ public final class FlushMarker implements AutoCloseable {
     private long writtenNs;
 
     /**
-     * Makes the file, if it is not there, so that there is room for it later.
+     * Creates the file if it is missing, so that later writes need no new disk space.
      *
-     * @param flushedBefore position before which all is on the disk; 0 in a new log
-     * @throws StorageException if it can't be written
+     * @param flushedBefore position before which everything is on disk; 0 for a new log
+     * @throws StorageException if the file cannot be written
      */
     public FlushMarker(final Path directory, final long flushedBefore, final LongSupplier nanoTime) {
         path = directory.resolve(NAME);
@@ -72,22 +72,22 @@ public final class FlushMarker implements AutoCloseable {
     }
 
     /**
-     * Reads the note in a directory.
+     * Reads a directory's marker.
      *
-     * @return a position; 0 if there is no note
-     * @throws StorageException if it can't be read
+     * @return the marked position, or 0 if there is no marker
+     * @throws StorageException if the file cannot be read
      */
     public static long read(final Path directory) {
         final Path path = directory.resolve(NAME);
         final ByteBuffer bytes = ByteBuffer.allocate(LENGTH).order(LITTLE_ENDIAN);
         try (FileChannel channel = FileChannel.open(path, READ)) {
             while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
-                // A read may bring less than was asked for.
+                // A read may return fewer bytes than requested.
             }
         } catch (final NoSuchFileException e) {
             return 0;
         } catch (final IOException e) {
-            throw failed(path, "read (a start without it goes by the log alone)", e);
+            throw failed(path, "read (if you remove it, startup relies on the log alone)", e);
         }
         return !bytes.hasRemaining() && bytes.getInt(CRC_OFFSET) == checksum(new CRC32C(), bytes)
                 ? bytes.getLong(0)
@@ -102,12 +102,12 @@ public final class FlushMarker implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** Notes that everything before this position is on the disk. On the loop's thread. */
+    /** Records that everything before this position is on disk. Event-loop thread only. */
     void flushed(final long position) {
         flushedBefore.setRelease(position);
     }
 
-    /** Nanoseconds until there is something to write; {@link Long#MAX_VALUE} while there is nothing. */
+    /** Nanoseconds until the next write is due, or {@link Long#MAX_VALUE} if the marker is up to date. */
     public synchronized long dueInNs() {
         return isWritten() ? Long.MAX_VALUE : Math.max(0, SPACING_NS - (nanoTime.getAsLong() - writtenNs));
     }
@@ -116,7 +116,7 @@ public final class FlushMarker implements AutoCloseable {
         return flushedBefore.get() == written;
     }
 
-    /** Writes the position handed over last, if it is time. */
+    /** Writes the latest position if a write is due. */
     public synchronized void writeIfDue() {
         if (dueInNs() == 0) {
             write();
@@ -138,7 +138,7 @@ public final class FlushMarker implements AutoCloseable {
         return new StorageException(path + ": cannot be " + what + ": " + IoErrors.of(e), e);
     }
 
-    /** Writes the last position, if that has not been done. */
+    /** Writes the latest position if necessary, and closes the file. */
     @Override
     public synchronized void close() {
         try {

@@ -8,37 +8,37 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reserves disk space ahead of the log's end, so that the loop need not wait for the disk: see
- * {@code docs/internals/durability.md}. Nothing is written where no space was reserved with fallocate before. Otherwise a record
- * might find no room, and a store by Chronicle to a mapped page without room on the disk would kill the process with a
+ * Preallocates disk space ahead of the log's end, so that the event loop need not wait for the disk. See
+ * {@code docs/internals/durability.md}. Writes go only to space that was reserved with fallocate. Otherwise a record
+ * might not fit on the disk, and a write by Chronicle to a mapped page without disk space would kill the process with a
  * signal.
  *
- * <p>The flush thread reserves in steps ({@link StoreLayout}), prepares the next file under the name at which Chronicle
- * looks when it rolls, cuts closed files that are much longer than their content, and deletes those that are not needed
- * any more ({@link OldFiles}).
+ * <p>The flush thread reserves space in steps ({@link StoreLayout}), prepares the next file under the name that
+ * Chronicle looks for when it rolls, truncates closed files that are much longer than their content, and deletes
+ * obsolete files ({@link OldFiles}).
  *
- * <p>The loop publishes where the log ends, and reads how far it may go. While too little is reserved, the log takes no
- * entries ({@link #isAhead}), and the member does not campaign, so that a new leader's first entry finds room. Only for
- * what can't wait, such as a vote, the loop reserves space itself. State that belongs together is one immutable object,
- * replaced under a lock.
+ * <p>The event loop publishes the log's end and reads how far it may write. While too little is reserved
+ * ({@link #isAhead}), the log accepts no entries and the member does not campaign, so that a new leader's first entry
+ * always fits. The event loop reserves space itself only for records that cannot wait, such as a vote. Related state is
+ * kept in one immutable object, which is replaced under a lock.
  */
 public final class LogSpace {
     /**
-     * Bytes kept free behind the last record. The end mark takes 8, and Chronicle stores a few when it begins to use a
+     * Bytes kept free after the last record. The end mark takes 8, and Chronicle writes a few when it starts using a
      * file.
      */
     private static final int SLACK_BYTES = 64;
 
-    /** Chronicle makes its table file this long. */
+    /** The length that Chronicle gives its table file. */
     private static final int TABLE_FILE_BYTES = 131072;
 
     /**
-     * Unused bytes that a closed file must have to be cut. Less is not worth it: to free space may hold up the disk,
-     * and with it the next flush.
+     * A closed file is truncated only if it has this many unused bytes. Less is not worthwhile, because freeing space
+     * may stall the disk and delay the next flush.
      */
     private static final int WORTH_CUTTING_BYTES = StoreLayout.MIB / 4;
 
-    /** Chronicle stores to this much of a new file, through a mapping. */
+    /** The part of a new file that Chronicle writes through a mapping. */
     private static final long HEAD_BYTES = FileSpace.roundUp(StoreFormat.FIRST_DOCUMENT + SLACK_BYTES);
 
     /** See {@link #scatter}. */
@@ -46,22 +46,22 @@ public final class LogSpace {
 
     private final FileSpace files;
     private final long maxRecordBytes;
-    private final long aheadBytes; // what must be reserved behind the end for the log to take an entry
+    private final long aheadBytes; // must be reserved beyond the end before the log accepts an entry
     private final ConcurrentLinkedQueue<ClosedFile> closedFiles = new ConcurrentLinkedQueue<>();
     private final SpaceReserve reserve;
     private final FreeSpace free;
     private final OldFiles oldFiles;
     private volatile Runnable onNeed = () -> {};
     private volatile Reservation reservation = new Reservation(0, 0, 0, 0, 0);
-    private final AtomicLong end = new AtomicLong(); // set by the loop
+    private final AtomicLong end = new AtomicLong(); // set by the event loop
     private volatile boolean isNextWanted;
-    private Reservation askedFor; // loop only: the last reservation that it has reported as running out
+    private Reservation askedFor; // event loop only: the last reservation reported as running low
     private int trimmedFile; // flush thread only
 
     /**
      * @param maxRecordBytes the largest record that will be appended
      * @param oldest number of the oldest file
-     * @param closedBytes bytes that it takes, and each one behind it, without the current one
+     * @param closedBytes sizes of the closed files, oldest first
      */
     public LogSpace(
             final Path directory,
@@ -78,8 +78,8 @@ public final class LogSpace {
     }
 
     /**
-     * Sets what is called, on the loop's thread, when space runs out soon. It wakes the thread that calls
-     * {@link #maintain}.
+     * Sets the callback that the event loop runs when reserved space gets low. The callback must wake the thread that
+     * calls {@link #maintain}.
      */
     public void onNeed(final Runnable action) {
         onNeed = action;
@@ -90,18 +90,17 @@ public final class LogSpace {
         return reservation.file;
     }
 
-    /** Number of the oldest file that is not to be deleted. */
+    /** Number of the oldest retained file. */
     public int oldestFile() {
         return oldFiles.oldest();
     }
 
-    /** Where the reserved part of a file ends; 0 if the file is not the current one. */
+    /** End offset of a file's reserved part, or 0 if the file is not the current one. */
     long reservedEnd(final int file) {
         final Reservation current = reservation;
         return current.file == file ? current.reservedEnd : 0;
     }
 
-    /** What the disk has free. */
     FreeSpace free() {
         return free;
     }
@@ -115,25 +114,23 @@ public final class LogSpace {
         return oldFiles.isDeletionDue();
     }
 
-    /** Lets the files before this one go, between two flushes. On the loop's thread. */
+    /** Schedules the files before {@code file} for deletion between flushes. Event-loop thread only. */
     public void deleteBefore(final int file) {
         oldFiles.deleteBefore(file);
         onNeed.run();
     }
 
-    /** Where the current file's records end. */
+    /** End offset of the current file's records. */
     public long end() {
         return end.get();
     }
 
-    /** Bytes that the files take, without what is only reserved ahead of the log's end. */
+    /** Total size of the files, excluding the space reserved ahead of the log's end. */
     long bytes() {
         return oldFiles.bytes() + end.get();
     }
 
-    /**
-     * Whether the current file may grow to {@code newEnd}. If not, this asks for the next file. On the loop's thread.
-     */
+    /** Whether the current file may grow to {@code newEnd}. If not, requests the next file. Event-loop thread only. */
     boolean fits(final long newEnd) {
         if (newEnd + SLACK_BYTES <= StoreLayout.FILE_BYTES) {
             return true;
@@ -146,8 +143,8 @@ public final class LogSpace {
     }
 
     /**
-     * Whether the largest record, and what closes a file, can be stored without waiting for the disk: in this file, or
-     * if it is full, in the next. On the loop's thread.
+     * Whether the largest record and the records that close a file can be stored without waiting for the disk, either
+     * in this file or, if it is full, in the next. Event-loop thread only.
      */
     boolean isAhead() {
         final Reservation current = reservation;
@@ -155,14 +152,14 @@ public final class LogSpace {
                 || current.reservedEnd >= StoreLayout.FILE_BYTES && current.nextReservedEnd > 0;
     }
 
-    /** Whether the next file has been prepared. On the loop's thread. */
+    /** Whether the next file has been prepared. Event-loop thread only. */
     boolean isNextReady() {
         return reservation.nextReservedEnd > 0;
     }
 
     /**
-     * Makes sure that a record ending at {@code newEnd} can be stored. There is room if {@link #isAhead} was true
-     * before; else the loop reserves it here. On the loop's thread.
+     * Ensures that a record ending at {@code newEnd} can be stored. The space is already reserved if {@link #isAhead}
+     * returned true; otherwise this call reserves it. Event-loop thread only.
      *
      * @throws NoSpaceException if the disk is full
      */
@@ -173,7 +170,7 @@ public final class LogSpace {
     }
 
     /**
-     * Makes sure that the next file is prepared. If it is not, the loop prepares it here. On the loop's thread.
+     * Prepares the next file unless it is ready. Event-loop thread only.
      *
      * @throws NoSpaceException if the disk is full
      */
@@ -183,7 +180,7 @@ public final class LogSpace {
         }
     }
 
-    /** Prepares the next file for a roll that is optional; false if the disk has no room. On the loop's thread. */
+    /** Prepares the next file for an optional roll. Returns false if the disk is full. Event-loop thread only. */
     boolean tryPrepareNext() {
         try {
             requireNext();
@@ -206,15 +203,15 @@ public final class LogSpace {
         }
     }
 
-    /** Says that the log now ends here. On the loop's thread. */
+    /** Publishes the log's new end. Event-loop thread only. */
     void publishEnd(final long newEnd) {
-        // Not a volatile store: the loop would wait, for each record, until that has left the processor's store buffer.
-        // The flush thread may therefore see this end late. That does no harm, because up to dueAt there is room for
-        // another record.
+        // Not a volatile store, which would make the event loop wait for the CPU's store buffer to drain on every
+        // record. The flush thread may therefore see the new end late. That is harmless, because up to dueAt there is
+        // room for another record.
         end.setRelease(newEnd);
         if (newEnd > reservation.dueAt) {
-            // This store is volatile. So either the flush thread sees the new end in what it does now, or the loop sees
-            // here what the flush thread has just reserved.
+            // This store is volatile, so either the flush thread sees the new end in its current pass, or the event
+            // loop sees the flush thread's new reservation here.
             end.set(newEnd);
             final Reservation current = reservation;
             if (newEnd > current.dueAt && current != askedFor) {
@@ -225,11 +222,11 @@ public final class LogSpace {
     }
 
     /**
-     * Says that a file has become the current one. It was reserved by {@link #reserveFirst}, or as the next file. On
-     * the loop's thread.
+     * Records that a file has become the current file. It was reserved by {@link #reserveFirst} or as the next file.
+     * Event-loop thread only.
      *
-     * @param newEnd where its records end
-     * @param oldEnd where the file before it ends, its end mark included; 0 if no file was closed
+     * @param newEnd end offset of the file's records
+     * @param oldEnd end offset of the previous file, including its end mark; 0 if no file was closed
      */
     synchronized void onFileBegun(final int file, final long newEnd, final long oldEnd) {
         final Reservation old = reservation;
@@ -247,12 +244,12 @@ public final class LogSpace {
     }
 
     /**
-     * Reserves space for Chronicle's table file, and the first step of the current file. To be called before Chronicle
-     * is opened.
+     * Reserves space for Chronicle's table file and for the first step of the current file. Must be called before
+     * Chronicle is opened.
      *
      * @param file number of the current file
-     * @param prepared whether it does not exist yet, and is to be prepared for Chronicle
-     * @param usedEnd where its records end
+     * @param prepared whether the file does not exist yet and must be prepared for Chronicle
+     * @param usedEnd end offset of the file's records
      * @throws NoSpaceException if the disk is full
      */
     public void reserveFirst(final int file, final boolean prepared, final long usedEnd) {
@@ -276,9 +273,9 @@ public final class LogSpace {
     }
 
     /**
-     * Does what is due, and says whether there was anything. On the flush thread.
+     * Performs the truncations and reservations that are due, and returns whether there were any. Flush thread only.
      *
-     * @throws NoSpaceException if the disk is full; what is reserved so far stays good
+     * @throws NoSpaceException if the disk is full; existing reservations remain valid
      */
     public boolean maintain() {
         boolean worked = cutClosedFiles();
@@ -302,8 +299,8 @@ public final class LogSpace {
     }
 
     /**
-     * Likewise, for what nobody waits for: takes a step to delete old files, if there are any that may go. It takes more
-     * steps behind a large flush, or else such flushes would fill the disk faster than files go.
+     * Advances the deletion of obsolete files, and returns whether there was anything to do. Takes more steps after a
+     * large flush; otherwise large flushes would fill the disk faster than files are deleted. Flush thread only.
      */
     public boolean deleteSome(final long flushedBytes) {
         final long most = 1 + 2 * flushedBytes / OldFiles.STEP_BYTES;
@@ -314,7 +311,7 @@ public final class LogSpace {
         return steps > 0;
     }
 
-    /** Nanoseconds until there is work that needs no word from the loop. On the flush thread. */
+    /** Nanoseconds until work is due that the event loop does not trigger. Flush thread only. */
     public long dueInNs() {
         return oldFiles.isDeletionDue() ? 0 : free.dueInNs();
     }
@@ -342,14 +339,14 @@ public final class LogSpace {
         return reservation != current;
     }
 
-    /** Gives back what was reserved and not used. For a clean stop, after Chronicle has been closed. */
+    /** Releases unused reserved space. Called during a clean shutdown, after Chronicle has been closed. */
     public void releaseUnused() {
         cutClosedFiles();
         files.trim(FileCycle.fileName(reservation.file), FileSpace.roundUp(end.get()));
         files.delete(FileCycle.preparedName(reservation.file + 1));
     }
 
-    /** Cuts the current file to its reserved part. Chronicle has made it as long as its mapping. */
+    /** Truncates the current file to its reserved part. Chronicle has extended it to the length of its mapping. */
     private synchronized void trimCurrent() {
         final Reservation current = reservation;
         final String name = FileCycle.fileName(current.file);
@@ -359,10 +356,10 @@ public final class LogSpace {
     }
 
     /**
-     * Reserves single pages in the part of the file that is reserved later, so that the file consists of more than a
-     * few pieces from the start. ext4 keeps four pieces in the inode, and more in a block of their own. With about four
-     * pieces it would make that block at each flush and free it again, and the disk might be told each time. If there
-     * is no room for these pages, flushes only take longer.
+     * Allocates single pages in the part of the file that is not reserved yet, so that the file has more than a few
+     * extents from the start. ext4 keeps up to four extents in the inode, and uses a separate block for more. With
+     * about four extents, it would allocate and free that block on every flush, and might notify the disk each time. If
+     * there is no space for these pages, flushes are merely slower.
      */
     private void scatter(final String name, final long reservedEnd) {
         final long distance = FileSpace.roundUp((StoreLayout.FILE_BYTES - reservedEnd) / (SCATTERED_PAGES + 1));
@@ -391,7 +388,7 @@ public final class LogSpace {
         reserved(current.file, current.reservedEnd, prepare(current.file + 1));
     }
 
-    /** Makes the file that Chronicle will use next, and says how much of it is reserved. */
+    /** Creates the file that Chronicle will use next, and returns the number of bytes reserved in it. */
     private long prepare(final int file) {
         final String name = FileCycle.preparedName(file);
         files.delete(name);
@@ -415,7 +412,7 @@ public final class LogSpace {
     private boolean cutClosedFiles() {
         boolean worked = false;
         for (ClosedFile closed = closedFiles.poll(); closed != null; closed = closedFiles.poll()) {
-            if (closed.file >= oldFiles.oldest()) { // else it is being deleted
+            if (closed.file >= oldFiles.oldest()) { // otherwise the file is being deleted
                 files.trim(FileCycle.fileName(closed.file), closed.bytes);
             }
             worked = true;
@@ -424,14 +421,14 @@ public final class LogSpace {
     }
 
     /**
-     * How far the loop may go.
+     * How far the event loop may write.
      *
-     * @param nextReservedEnd bytes reserved in the next file, or 0 while it is not there
-     * @param lengthenAt once the log's end is past this, more of the current file is reserved
-     * @param dueAt once the log's end is past this, there is anything to reserve
+     * @param nextReservedEnd bytes reserved in the next file, or 0 if that file does not exist yet
+     * @param lengthenAt once the log's end passes this offset, more of the current file is reserved
+     * @param dueAt once the log's end passes this offset, some reservation is due
      */
     private record Reservation(int file, long reservedEnd, long nextReservedEnd, long lengthenAt, long dueAt) {}
 
-    /** A file left by a roll, to be cut to this length if it is longer. */
+    /** A file closed by a roll, to be truncated to {@code bytes} if it is longer. */
     private record ClosedFile(int file, long bytes) {}
 }

@@ -1,41 +1,41 @@
 package io.quorumlog.store;
 
 /**
- * A few things, in the order of their last use, so that what is used most is found first. The one that was used longest
- * ago makes room for another. Allocates nothing after it is made. One thread.
+ * A small fixed-size list ordered by last use, so that frequently used items are found first. The least recently used
+ * item is replaced by a new one. Does not allocate after construction. Not thread-safe.
  */
 final class LruList<T> {
-    private final T[] things; // the newest first
+    private final T[] things; // most recently used first
 
-    /** @param things the array to use from now on; {@code null} where there is nothing yet */
-    LruList(final T[] things) {
-        this.things = things;
+    /** @param items the backing array, with {@code null} in empty slots */
+    LruList(final T[] items) {
+        this.things = items;
     }
 
     int size() {
         return things.length;
     }
 
-    /** @param place 0 for what was used last */
-    T get(final int place) {
-        return things[place];
+    /** @param index 0 for the most recently used item */
+    T get(final int index) {
+        return things[index];
     }
 
-    /** Uses what stands in a place, which moves to the first one. */
-    T use(final int place) {
-        final T used = things[place];
-        System.arraycopy(things, 0, things, 1, place);
+    /** Moves the item at an index to the front and returns it. */
+    T use(final int index) {
+        final T used = things[index];
+        System.arraycopy(things, 0, things, 1, index);
         things[0] = used;
         return used;
     }
 
-    /** Uses what was used longest ago. */
+    /** Moves the least recently used item to the front and returns it. */
     T useOldest() {
         return use(things.length - 1);
     }
 
-    /** Puts another thing in the place of what was used last. */
-    void replaceNewest(final T another) {
-        things[0] = another;
+    /** Replaces the most recently used item. */
+    void replaceNewest(final T item) {
+        things[0] = item;
     }
 }

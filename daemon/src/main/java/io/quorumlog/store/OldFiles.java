@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 
 /**
- * The files before the current one: what they take, and how the oldest of them go. The loop says up to which one they go.
- * The flush thread deletes them between two flushes, a step a turn.
+ * Tracks the sizes of closed files and deletes the oldest ones. The event loop decides which files to delete. The flush
+ * thread deletes them between flushes, one step at a time.
  *
- * <p>To free a whole file at once would hold up the next flush. So a file is cut shorter and shorter before it is
- * deleted. A start must not take what is left of it for a damaged part of the log. So the file has another name by then,
- * by which a start knows that it may go ({@link LogDirectory}), and that name is on the disk.
+ * <p>Freeing a whole file at once would delay the next flush, so a file is truncated in steps before it is deleted.
+ * Startup must not mistake the remainder for a damaged part of the log. The file is therefore first renamed, durably,
+ * to a name that tells {@code LogDirectory} to delete it.
  */
 public final class OldFiles {
-    /** Bytes freed at a time. */
+    /** Bytes freed per step. */
     public static final long STEP_BYTES = 8L * StoreLayout.MIB;
 
     private static final long NOT_RENAMED = -1;
@@ -21,18 +21,18 @@ public final class OldFiles {
     private final FileSpace files;
     private final Path directory;
     private final Runnable onDeleted;
-    private final ArrayDeque<Long> sizes; // loop only: of the files that stay, the oldest first
-    private int oldestSized; // loop only: the first of these files
+    private final ArrayDeque<Long> sizes; // event loop only: sizes of the retained files, oldest first
+    private int oldestSized; // event loop only: number of the first file in sizes
     private volatile long bytes;
     private volatile int deleteBefore;
 
-    private volatile int next; // the file that goes next, set by the flush thread
-    private long left = NOT_RENAMED; // flush thread only: what that file still takes
+    private volatile int next; // the next file to delete, set by the flush thread
+    private long left = NOT_RENAMED; // flush thread only: that file's remaining size
 
     /**
      * @param onDeleted measures the free space again
      * @param oldest number of the oldest file
-     * @param sizes of that file and those behind it, without the current one
+     * @param sizes sizes of the closed files, oldest first
      */
     OldFiles(final Path directory, final Runnable onDeleted, final int oldest, final long... sizes) {
         files = new FileSpace(directory);
@@ -47,28 +47,28 @@ public final class OldFiles {
         deleteBefore = oldest;
     }
 
-    /** Adds the file that was the current one. On the loop's thread, as is {@link #deleteBefore}. */
+    /** Adds a newly closed file. Event-loop thread only, like {@link #deleteBefore}. */
     void add(final long size) {
         sizes.add(size);
         bytes += size;
     }
 
-    /** Lets the files before this one go. They don't count from now on. */
+    /** Schedules the files before {@code file} for deletion, and stops counting their size. */
     void deleteBefore(final int file) {
-        long gone = 0;
+        long deletedBytes = 0;
         for (; oldestSized < file && !sizes.isEmpty(); oldestSized++) {
-            gone += sizes.remove();
+            deletedBytes += sizes.remove();
         }
-        bytes -= gone;
+        bytes -= deletedBytes;
         deleteBefore = file;
     }
 
-    /** Bytes of the files that stay. Any thread. */
+    /** Total size of the retained files. Any thread. */
     long bytes() {
         return bytes;
     }
 
-    /** Number of the oldest file that stays. Any thread. */
+    /** Number of the oldest retained file. Any thread. */
     int oldest() {
         return deleteBefore;
     }
@@ -79,7 +79,7 @@ public final class OldFiles {
     }
 
     /**
-     * Takes the next step to delete the oldest file. On the flush thread.
+     * Performs the next step of deleting the oldest file. Flush thread only.
      *
      * @return false if there was nothing to do
      */
@@ -97,7 +97,7 @@ public final class OldFiles {
         } else {
             files.delete(name);
             left = NOT_RENAMED;
-            onDeleted.run(); // before anybody hears that the deletion has ended
+            onDeleted.run(); // before other threads can see that the deletion has finished
             next++;
         }
         return true;

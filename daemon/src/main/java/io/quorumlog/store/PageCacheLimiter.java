@@ -5,19 +5,18 @@ import java.nio.file.Path;
 import org.agrona.CloseHelper;
 
 /**
- * Limits what the page cache holds of the log to its newest part ({@link #KEPT_BYTES}), which serves readers that are a
- * little behind. Older pages are dropped as the log grows, so the log takes no memory from others, and the next entries
- * are written to the same pages. Otherwise a log that grows would need new pages all the time. A new page costs a
- * virtual machine many times as much if its host had taken the memory back. Old pages that readers bring back later are
- * left to the kernel.
+ * Keeps only the newest part of the log ({@link #KEPT_BYTES}) in the page cache, where it serves slightly lagging
+ * readers. Older pages are evicted as the log grows, so the log takes no memory from other processes and new entries
+ * reuse the same pages. Otherwise a growing log would constantly need new pages, which cost many times more in a
+ * virtual machine whose host has reclaimed the memory. Old pages that readers load again are left to the kernel.
  *
- * <p>On the flush thread.
+ * <p>Flush thread only.
  */
 public final class PageCacheLimiter implements AutoCloseable {
-    /** Bytes of the newest log that are left to the kernel's own judgement. */
+    /** Size of the newest part of the log, whose caching is left to the kernel. */
     public static final long KEPT_BYTES = 768L * StoreLayout.MIB;
 
-    /** Bytes dropped at a time, which takes some 0.05 ms. */
+    /** Bytes evicted at a time, which takes about 0.05 ms. */
     static final long PORTION_BYTES = StoreLayout.MIB;
 
     private final Path directory;
@@ -27,8 +26,8 @@ public final class PageCacheLimiter implements AutoCloseable {
     private AdvisedFile advised; // the file, or null before the first advice
 
     /**
-     * @param file the newest file; the pages of older ones stay in the page cache
-     * @param keptBytes how much of the newest log is not dropped
+     * @param file the newest file; the pages of older files stay in the page cache
+     * @param keptBytes size of the newest part of the log, which is not evicted
      */
     PageCacheLimiter(final Path directory, final int file, final long keptBytes) {
         this.directory = directory;
@@ -36,7 +35,7 @@ public final class PageCacheLimiter implements AutoCloseable {
         this.keptBytes = keptBytes;
     }
 
-    /** Drops pages that are too far behind the log's end now. */
+    /** Evicts pages that are now too far from the log's end. */
     public void letGo(final int currentFile, final long end) {
         while (file < currentFile && behind(currentFile, end) >= keptBytes + PORTION_BYTES) {
             letGoTo += PORTION_BYTES;
@@ -44,7 +43,7 @@ public final class PageCacheLimiter implements AutoCloseable {
             if (advised == null) {
                 advised = new AdvisedFile(directory.resolve(FileCycle.fileName(file)));
             }
-            // From the file's start each time: pages that were still being written to the disk have not been dropped.
+            // Always start at offset 0, because earlier calls could not evict pages that were still being written back.
             advised.doNotNeed(0, isWhole ? 0 : letGoTo);
             if (isWhole) {
                 close();
@@ -54,7 +53,7 @@ public final class PageCacheLimiter implements AutoCloseable {
         }
     }
 
-    /** Passes over files that are deleted. The disk has their space back only when nobody has them open. */
+    /** Skips deleted files. Their disk space is freed only after every descriptor is closed. */
     public void skipTo(final int oldestFile) {
         if (file < oldestFile) {
             close();
@@ -64,8 +63,8 @@ public final class PageCacheLimiter implements AutoCloseable {
     }
 
     /**
-     * Bytes from the pages dropped last to the log's end, as if all files were full. Files that were left earlier are
-     * shorter, so a little more is dropped.
+     * Bytes from the last evicted page to the log's end, assuming that all files are full. Files that were rolled early
+     * are shorter, so slightly more is evicted.
      */
     private long behind(final int currentFile, final long end) {
         return (long) (currentFile - file) * StoreLayout.FILE_BYTES + end - letGoTo;

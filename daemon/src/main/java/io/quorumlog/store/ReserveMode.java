@@ -1,11 +1,11 @@
 package io.quorumlog.store;
 
-/** What an open log does about its {@link SpaceReserve}. */
+/** How an open log treats its {@link SpaceReserve}. */
 public enum ReserveMode {
-    /** Leaves it alone; for tools that are not a node. */
+    /** Leaves the reserve untouched. Used by tools. */
     IGNORE,
-    /** Allocates it and never uses it. Without retention, the space would only postpone the stop. */
+    /** Allocates the reserve but never uses it. Without retention, the space would only postpone the shutdown. */
     KEEP,
-    /** Uses it when the disk is full, so that retention can free space. */
+    /** Uses the reserve when the disk is full, so that retention can free space. */
     USE
 }

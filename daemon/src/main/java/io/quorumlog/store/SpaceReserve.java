@@ -5,9 +5,9 @@ import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 
 /**
- * A file that holds back disk space, so that a node on a full disk can still start and trim its log. A leader accepts no
- * appends while any of it is in use. A follower may use a part to catch up to the {@code TRIM} entry. Client entries
- * never get the rest, however often the node restarts. Thread-safe.
+ * A file that holds back disk space, so that a node on a full disk can still start and trim its log. A leader accepts
+ * no appends while any of the reserve is in use. A follower may use part of it to catch up to the {@code TRIM} entry.
+ * The rest is never used for client entries, however often the node restarts. Thread-safe.
  */
 public final class SpaceReserve {
     static final String NAME = "RESERVE";
@@ -15,9 +15,9 @@ public final class SpaceReserve {
     private static final int UNITS = 5;
     /** Enough to extend the current file and to prepare the next one. */
     private static final int UNITS_FOR_A_START = 2;
-    /** A unit is at most this share of a small disk. */
+    /** A unit is at most the disk's size divided by this number. */
     private static final int DISK_SHARE = 32;
-    /** For the small files of a start, such as the native library and BIRTH. */
+    /** Space for the small files that startup writes, such as the native library and BIRTH. */
     private static final long SLACK_BYTES = StoreLayout.MIB;
 
     private final Path directory;
@@ -55,7 +55,7 @@ public final class SpaceReserve {
     /**
      * Allocates the file from its first byte, because a restored file may be sparse.
      *
-     * @throws NoSpaceException if the disk is too full, and the reserve may not be used
+     * @throws NoSpaceException if the disk is too full and the mode does not allow using the reserve
      */
     synchronized void allocate() {
         bytes = 0;
@@ -70,7 +70,7 @@ public final class SpaceReserve {
         }
     }
 
-    /** Takes space back as far as the log keeps {@code leaveBytes} for itself. */
+    /** Refills the reserve as far as possible while leaving {@code leaveBytes} free for the log. */
     synchronized boolean refill(final long leaveBytes) {
         final long before = bytes;
         try {
@@ -89,7 +89,7 @@ public final class SpaceReserve {
         bytes = target;
     }
 
-    /** Frees one unit for the log; false if there is none to use. */
+    /** Frees one unit for the log. Returns false if none is available. */
     boolean release() {
         return release(unitBytes);
     }

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * What a Chronicle file looks like under our settings: a store header and two index tables of constant size, then
- * documents, one a record.
+ * The layout of a Chronicle file with the store's settings: a store header and two fixed-size index tables, followed by
+ * one document per record.
  *
  * <pre>
  *  0          200           16624         33040                                        end
@@ -16,34 +16,34 @@ import java.util.HexFormat;
  *  +----------+-------------+-------------+--------+----------+---+--------+----------+----------+---------
  * </pre>
  *
- * A document begins aligned to 4 bytes with a little-endian int: its length, with two bits of state that are clear for
- * a complete record. A record's offset, in a position, is that of the record itself, behind the int.
+ * A document starts at a 4-byte boundary with a little-endian int that holds its length and two state bits, which are
+ * clear for a complete record. The offset in a position refers to the record itself, after that int.
  */
 public final class StoreFormat {
-    /** Where the first document begins. */
+    /** Offset of the first document. */
     public static final int FIRST_DOCUMENT = 33040;
 
-    /** Offset in the store header of the last document's place, a little-endian long. */
+    /** Offset of the store header field that holds the last document's offset, a little-endian long. */
     static final int WRITE_POSITION = 64;
 
-    /** Bytes of the int before a record. */
+    /** Size of the int that precedes a record. */
     public static final int DOCUMENT_HEADER_LENGTH = 4;
 
     /** Offset of a file's first record. */
     public static final int FIRST_RECORD = FIRST_DOCUMENT + DOCUMENT_HEADER_LENGTH;
 
-    /** Stands where the next document would, in a file that was left by a roll. */
+    /** Takes the place of the next document in a file that was closed by a roll. */
     public static final int END_OF_FILE = 0xC0000000;
 
-    /** Stands behind {@link #END_OF_FILE}: the letters EOF. */
+    /** Follows {@link #END_OF_FILE}: the letters EOF. */
     public static final int END_OF_FILE_NAME = 0x464F45C3;
 
-    /** Bytes of both. */
+    /** Combined size of {@link #END_OF_FILE} and {@link #END_OF_FILE_NAME}. */
     public static final int END_MARK_LENGTH = 8;
 
     private static final int ALIGNMENT_MASK = 3;
 
-    // The parts that are not zero, in a store that holds one record. A test compares them with what Chronicle writes.
+    // The non-zero parts of a store that holds one record. A test compares them with what Chronicle writes.
     private static final String STORE_HEADER = "c1000040b906686561646572b60853435153746f726582aa000000cd77726974"
             + "65506f736974696f6e8e01000000008d02000000000000000200000000000000"
             + "10810000000000000000000020020100c8696e646578696e67b60c5343515349"
@@ -58,21 +58,21 @@ public final class StoreFormat {
     private static final String TABLE_HEADER =
             "1c400040b905696e6465788f8f8f8f8d000800000000000001000000000000001081000000000000";
 
-    /** Offset of the store header's own name. It stands behind an int whose bits Chronicle changes. */
+    /** Offset of the store header's name. The name follows an int whose bits Chronicle changes. */
     public static final int NAME_OFFSET = 4;
 
     public static final int NAME_LENGTH = 8;
 
     private StoreFormat() {}
 
-    /** Rounds an offset up to where a document may begin. */
+    /** Rounds an offset up to a document boundary. */
     public static long align(final long offset) {
         return offset + ALIGNMENT_MASK & ~(long) ALIGNMENT_MASK;
     }
 
     /**
-     * Length of the record in a document that begins with this int; 0 if the int is not that of a complete record.
-     * Metadata documents count as none, because our files have them only before the first record.
+     * Returns the record length in a document header, or 0 if the document is not a complete record. Metadata documents
+     * also yield 0, because log files contain them only before the first record.
      */
     public static int recordLength(final int documentHeader) {
         return documentHeader < LogRecord.HEADER_LENGTH || documentHeader > StoreLayout.MAX_RECORD_BYTES
@@ -81,9 +81,9 @@ public final class StoreFormat {
     }
 
     /**
-     * All bytes before the first document, as in a file with one record. They are right for every file that has a
-     * record, because Chronicle finds later records by itself. So they can be written over whatever a crash or a bad
-     * disk left there.
+     * Returns all bytes before the first document, as they are in a file with one record. They are valid for any file
+     * with at least one record, because Chronicle finds later records by itself. They can therefore overwrite a header
+     * that a crash or a disk fault has damaged.
      */
     public static ByteBuffer storeHeader() {
         final ByteBuffer header = ByteBuffer.allocate(FIRST_DOCUMENT);
@@ -94,16 +94,16 @@ public final class StoreFormat {
     }
 
     /**
-     * Whether a file that begins with these bytes may be one of ours. Zeros are right everywhere, because a crash
-     * leaves them.
+     * Whether a file that starts with these bytes may be a log file. Zeros are accepted anywhere, because a crash can
+     * leave them.
      *
-     * @param begin the file's bytes to {@link #NAME_OFFSET} and {@link #NAME_LENGTH}; if the file is shorter, zeros
-     *     fill it up
+     * @param prefix the file's first {@link #NAME_OFFSET} + {@link #NAME_LENGTH} bytes, padded with zeros if the file
+     *     is shorter
      */
-    public static boolean isBegun(final ByteBuffer begin) {
+    public static boolean isBegun(final ByteBuffer prefix) {
         final ByteBuffer header = storeHeader();
         for (int i = NAME_OFFSET; i < NAME_OFFSET + NAME_LENGTH; i++) {
-            if (begin.get(i) != 0 && begin.get(i) != header.get(i)) {
+            if (prefix.get(i) != 0 && prefix.get(i) != header.get(i)) {
                 return false;
             }
         }

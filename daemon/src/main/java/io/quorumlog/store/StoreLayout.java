@@ -3,11 +3,11 @@ package io.quorumlog.store;
 import io.quorumlog.codec.record.LogRecord;
 
 /**
- * Sizes of files, and how much of the disk is reserved ahead of what is written.
+ * File sizes, and the amount of disk space that is reserved ahead of writes.
  *
- * <p>A file is one block of Chronicle's and one {@linkplain WriteBuffer image} of ours, so nothing in it moves in memory
- * while it is the current file. Chronicle makes a file as long as its mapping: the block and a quarter more, in which
- * the last record may end. Only the reserved part is ever touched and takes room on the disk.
+ * <p>A file is one Chronicle block and one {@link WriteBuffer}, so its content does not move in memory while it is the
+ * current file. Chronicle extends a file to the length of its mapping: the block plus a quarter, in which the last
+ * record may end. Only the reserved part is ever touched or uses disk space.
  */
 public final class StoreLayout {
     /** The file that a node locks while it uses the directory. */
@@ -18,25 +18,25 @@ public final class StoreLayout {
     /** Largest record that can be stored. */
     public static final int MAX_RECORD_BYTES = LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES;
 
-    /** Most bytes that the log may ask to keep free behind a record, for the records that close a file. */
+    /** Maximum number of bytes that the log may keep free after a record, for the records that close a file. */
     static final int MAX_RESERVE_BYTES = MIB;
 
     /**
-     * Length at which a file is full. It is not larger, because a start scans the newest files. It is not smaller,
-     * because each roll holds up the loop for milliseconds.
+     * Length at which a file is full. Larger files would slow down startup, which scans the newest files. Smaller files
+     * would roll more often, and each roll stalls the event loop for milliseconds.
      */
     public static final int FILE_BYTES = 64 * MIB;
 
     /**
-     * Length of the current file at which the next one is prepared. This is well before the file is full: the log takes
-     * no entries while the largest message does not fit the current file and the next one is not ready.
+     * Length of the current file at which the next file is prepared. This is well before the file is full, because the
+     * log accepts no entries while the largest message does not fit in the current file and the next file is not ready.
      */
     static final int NEXT_FILE_AT = 40 * MIB;
 
     /**
-     * Length of the block that Chronicle maps. It is larger than {@link #FILE_BYTES}, because a node's own records must
-     * fit behind a full file's last entry. A quarter of it holds the largest record, because programs that read the
-     * files with Chronicle map that much behind a block.
+     * Length of the block that Chronicle maps. It exceeds {@link #FILE_BYTES} because a node's internal records must
+     * fit after a full file's last entry. A quarter of it must hold the largest record, because applications that read
+     * the files with Chronicle map that much beyond a block.
      */
     static final int BLOCK_BYTES = 128 * MIB;
 
@@ -55,15 +55,15 @@ public final class StoreLayout {
     private StoreLayout() {}
 
     /**
-     * Number of bytes reserved at a time: large enough to be rare, small enough that an idle node wastes little and
-     * that a small disk can be filled.
+     * Number of bytes reserved at a time: large enough that reservations are rare, and small enough that an idle node
+     * wastes little space and a small disk can be filled.
      *
-     * <p>The next step is reserved when three quarters of this one are left. The log takes no entries when there is no
-     * room for the largest record and what closes a file, which is at most half a step. So the flush thread has the
-     * quarter between the two to reserve more.
+     * <p>The next step is reserved when three quarters of a step remain. The log stops accepting entries when there is
+     * no room for the largest record plus the records that close a file, which is at most half a step. That leaves the
+     * flush thread a quarter of a step in which to reserve more.
      *
      * @param maxRecordBytes the largest record that this node appends, header included
-     * @param logBytes what the log's files take
+     * @param logBytes total size of the log's files
      * @param diskBytes size of the file system
      */
     static long stepBytes(final long maxRecordBytes, final long logBytes, final long diskBytes) {

@@ -17,22 +17,22 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The end of the current file in memory, at the same offsets as in the file. It holds all that has been appended and
- * not yet written, and some of what was written before. The loop appends to it and reads from it, so it never waits for
- * the disk. Before a flush, all that is new is written into the file at once. Records before the image are in the file.
+ * Holds the end of the current file in memory, at the same offsets as in the file. It contains every record that has
+ * not been written yet, and some that have. The event loop appends to the buffer and reads from it without waiting for
+ * the disk. Before a flush, all new records are written to the file at once. Older records are only in the file.
  *
- * <p>Records are written, and not stored through a mapping. A mapping would cost a page fault for each page at each
- * flush. And a kernel that reads ahead would make the pages so large that a flush writes many times what was stored.
+ * <p>Records are written with system calls, not through a mapping. A mapping would cost a page fault per page on every
+ * flush, and kernel read-ahead would create pages so large that a flush writes many times the new data.
  *
- * <p>On the loop's thread, except for {@link #write} and {@link #zeroAhead}.
+ * <p>Event-loop thread only, except for {@link #write} and {@link #zeroAhead}.
  */
 final class WriteBuffer implements AutoCloseable {
-    /** Written bytes that stay in the image, for readers of what has just been appended; twice as many at most. */
+    /** Written bytes that stay in the buffer for readers of recent entries. Up to twice as many may be kept. */
     static final int KEPT_BYTES = 2 * StoreLayout.MIB;
 
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
 
-    /** Length of a huge page. The kernel would have to split such a page to take back a part of it. */
+    /** Size of a huge page. The kernel would have to split a huge page to reclaim part of it. */
     private static final long GIVEN_BACK_ALIGNMENT = 2L * StoreLayout.MIB;
 
     private final Path directory;
@@ -42,8 +42,8 @@ final class WriteBuffer implements AutoCloseable {
     private final ZeroedSpace zeroed; // guarded by this
     private long start;
 
-    private final AtomicLong end = new AtomicLong(); // set by the loop
-    private volatile long written; // changed under the lock of this
+    private final AtomicLong end = new AtomicLong(); // set by the event loop
+    private volatile long written; // updated while synchronized on this
 
     // Guarded by this.
     private final ByteBuffer unwritten;
@@ -54,17 +54,17 @@ final class WriteBuffer implements AutoCloseable {
     WriteBuffer(final Path directory) {
         this.directory = directory;
         zeroed = new ZeroedSpace(directory, System::nanoTime);
-        // Not cleared, so that the kernel gives each page only when it is first stored to.
+        // Not cleared, so that the kernel allocates each page only when it is first written.
         address = MEMORY.allocateMemory(StoreLayout.BLOCK_BYTES, false);
-        // A byte buffer over the memory rather than its address, because the JDK computes CRCs of byte buffers only.
+        // Wrap a ByteBuffer instead of the raw address, because the JDK cannot compute a CRC from an address.
         buffer.wrap(MEMORY.newDirectByteBuffer(address, StoreLayout.BLOCK_BYTES));
         unwritten = MEMORY.newDirectByteBuffer(address, StoreLayout.BLOCK_BYTES);
     }
 
     /**
-     * Goes over to another file. All of the one before has been written.
+     * Switches to another file. The previous file must have been written completely.
      *
-     * @param usedEnd where its records end; 0 for a new file, whose store header goes into the image
+     * @param usedEnd end offset of the file's records; 0 for a new file, whose store header is put into the buffer
      */
     synchronized void begin(final int file, final long usedEnd) {
         CloseHelper.quietClose(channel);
@@ -87,21 +87,20 @@ final class WriteBuffer implements AutoCloseable {
         }
     }
 
-    /** The image. New records go behind {@link #end}. */
+    /** The underlying memory. New records start at {@link #end}. */
     UnsafeBuffer buffer() {
         return buffer;
     }
 
-    /** Whether the record at an offset of the current file is in the image. */
+    /** Whether the record at this offset of the current file is in the buffer. */
     boolean has(final long offset) {
         return offset >= start;
     }
 
     /**
-     * Gives back the memory of what was written long ago, if there is much of it. To be called while no view of the
-     * image is in use.
+     * Releases the memory of old, written records once enough has accumulated. No view of the buffer may be in use.
      *
-     * @return whether the image now begins later
+     * @return whether the start of the buffer has advanced
      */
     boolean release() {
         final long newStart = Math.min(written, end.get() - KEPT_BYTES);
@@ -114,8 +113,8 @@ final class WriteBuffer implements AutoCloseable {
     }
 
     /**
-     * Gives memory back to the kernel; it reads as zeros afterwards. A page that also holds a part of the image that
-     * stays is left for the next call.
+     * Returns memory to the kernel; it reads as zeros afterwards. A page that also holds retained data is left for the
+     * next call.
      */
     private void giveBack(final long from, final long to) {
         final long first = BitUtil.align(address, GIVEN_BACK_ALIGNMENT);
@@ -126,30 +125,28 @@ final class WriteBuffer implements AutoCloseable {
         }
     }
 
-    private static long alignDown(final long place) {
-        return place & -GIVEN_BACK_ALIGNMENT;
+    private static long alignDown(final long pointer) {
+        return pointer & -GIVEN_BACK_ALIGNMENT;
     }
 
-    /** Where the appended records end, and the next document begins. */
+    /** The offset at which the appended records end and the next document starts. */
     long end() {
         return end.get();
     }
 
     /**
-     * Says that the image now reaches to here. This is no volatile store, because the loop would wait, for each record,
-     * until that has left the processor's store buffer. A volatile store follows when another thread is asked to
-     * {@link #write}.
+     * Publishes the buffer's new end. This is not a volatile store, which would make the event loop wait for the CPU's
+     * store buffer to drain on every record. A volatile store follows when another thread is asked to {@link #write}.
      */
     void appended(final long newEnd) {
         end.setRelease(newEnd);
     }
 
     /**
-     * Writes into the file, that is, into the page cache, all that had been appended when this was asked for. Any
-     * thread.
+     * Writes all records appended before this call to the file, that is, to the page cache. Any thread.
      *
-     * @return how many bytes that was
-     * @throws StorageException if it can't be written; the node must stop, because a part may be in the file
+     * @return the number of bytes written
+     * @throws StorageException if the write fails; the node must stop, because the write may have been partial
      */
     synchronized long write() {
         final long from = written;
@@ -159,17 +156,17 @@ final class WriteBuffer implements AutoCloseable {
         return to - from;
     }
 
-    /** Writes zeros ahead of the log after a flush: see {@link ZeroedSpace}. On the flush thread. */
+    /** Writes zeros ahead of the log after a flush; see {@link ZeroedSpace}. Flush thread only. */
     synchronized void zeroAhead(final long flushedBytes, final LogSpace space) {
         zeroed.extend(flushedBytes, written, space.reservedEnd(file));
     }
 
-    /** Where the zeros ahead of the log end, for tests. */
+    /** End offset of the zeros ahead of the log, for tests. */
     synchronized long zeroedEnd() {
         return zeroed.end();
     }
 
-    /** Writes where the last document of the file begins. Chronicle looks for the file's end from there. */
+    /** Writes the last document's offset to the store header. Chronicle searches for the file's end from there. */
     synchronized void writeWritePosition(final long lastDocument) {
         buffer.putLong(StoreFormat.WRITE_POSITION, lastDocument, LITTLE_ENDIAN);
         write(StoreFormat.WRITE_POSITION, StoreFormat.WRITE_POSITION + Long.BYTES);
@@ -187,7 +184,7 @@ final class WriteBuffer implements AutoCloseable {
         }
     }
 
-    /** To be called once; writes nothing. */
+    /** Must be called only once. Does not write pending records. */
     @Override
     public synchronized void close() {
         buffer.wrap(0, 0);

@@ -15,37 +15,37 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Writes zeros ahead of the log's end, into the reserved part of the current file, to make flushes cheaper: see
- * {@code docs/internals/durability.md}. PostgreSQL fills its log's segments for the same reason ({@code wal_init_zero}). The
- * zeros go past the page cache, which they would only fill.
+ * Writes zeros ahead of the log's end, into the reserved part of the current file, to make flushes cheaper. See
+ * {@code docs/internals/durability.md}. PostgreSQL zero-fills its WAL segments for the same reason
+ * ({@code wal_init_zero}). The zeros bypass the page cache, which they would only pollute.
  *
- * <p>The disk has to write each byte twice. So this is done only on ext4 and XFS, with which it was measured, and not
- * while flushes are large. Under load it pauses after the disk took long for it. It does not pause for small flushes:
- * these write most blocks many times in any case. Without zeros, each flush that begins a block would take four times
- * as long as the others, on a file system with a journal.
+ * <p>The disk has to write every byte twice, so zeroing is done only on ext4 and XFS, where it was measured, and not
+ * while flushes are large. Under load, it pauses after a slow write. It does not pause for small flushes, which write
+ * most blocks many times anyway. Without zeros, a flush that starts a new block would take four times as long as other
+ * flushes on a journaling file system.
  *
- * <p>Nothing depends on the zeros, and a failure to write them does no harm. Guarded by the lock of the
+ * <p>Nothing depends on the zeros, and a failure to write them is harmless. Guarded by the lock of the
  * {@link WriteBuffer}.
  */
 final class ZeroedSpace implements AutoCloseable {
     /**
-     * Bytes written at a time, between two flushes. That takes some 0.2 ms on a good disk. They are not fewer, because
-     * the file system takes note of each portion.
+     * Bytes written at a time between two flushes, which takes about 0.2 ms on a fast disk. Portions are no smaller
+     * because the file system has bookkeeping to do for each one.
      */
     static final int PORTION_BYTES = StoreLayout.MIB / 2;
 
-    /** How far the zeros are to be ahead of the log's end. */
+    /** How far the zeros should extend beyond the log's end. */
     static final int AHEAD_BYTES = 2 * StoreLayout.MIB;
 
     static final int LARGEST_FLUSH_BYTES = 256 * 1024;
 
-    /** Flushes of at least this size are those of a log under load. */
+    /** Flushes of at least this size indicate that the log is under load. */
     static final int LOADED_FLUSH_BYTES = 16 * 1024;
 
-    /** A disk that takes longer for a portion is slow: under load, each byte counts for it. */
+    /** A disk that takes longer to write a portion is slow, and cannot afford extra writes under load. */
     static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Bytes that the log grows by, under load, before a slow disk gets zeros again. */
+    /** Bytes by which a log under load must grow before zeroing resumes on a slow disk. */
     static final int PAUSE_BYTES = 32 * StoreLayout.MIB;
 
     /** File systems that write blocks in place; btrfs, for example, never does. */
@@ -74,7 +74,7 @@ final class ZeroedSpace implements AutoCloseable {
         }
     }
 
-    /** Goes over to another file. */
+    /** Switches to another file. */
     void begin(final Path file) {
         CloseHelper.quietClose(channel);
         channel = null;
@@ -83,22 +83,22 @@ final class ZeroedSpace implements AutoCloseable {
         pausedUntil = 0;
     }
 
-    /** Where the zeros end; 0 if none were written. */
+    /** End offset of the zeros, or 0 if none were written. */
     long end() {
         return end;
     }
 
     /**
-     * After a flush: writes a portion, if it is time.
+     * Writes a portion of zeros after a flush, if one is due.
      *
-     * @param flushedBytes what the flush wrote
-     * @param written where the file's content ends; zeros go behind that only
-     * @param reservedEnd where the file's reserved part ends; zeros go before that only
+     * @param flushedBytes bytes that the flush wrote
+     * @param written end offset of the file's content; zeros are written only after it
+     * @param reservedEnd end offset of the file's reserved part; zeros are written only before it
      */
     void extend(final long flushedBytes, final long written, final long reservedEnd) {
         if (isOff
                 || flushedBytes > LARGEST_FLUSH_BYTES
-                || written < StoreFormat.FIRST_DOCUMENT // so far only Chronicle has stored to the file
+                || written < StoreFormat.FIRST_DOCUMENT // so far only Chronicle has written to the file
                 || written < pausedUntil && flushedBytes >= LOADED_FLUSH_BYTES) {
             return;
         }
@@ -112,7 +112,7 @@ final class ZeroedSpace implements AutoCloseable {
             write(from);
             end = to;
         } catch (final IOException | UnsupportedOperationException e) {
-            // The file system has no direct I/O, or the disk is broken. The next entries will meet a broken disk, too.
+            // The file system lacks direct I/O, or the disk has failed. The next append will detect a failed disk.
             isOff = true;
         }
         if (clock.nanoTime() - startedNs > SLOW_NS) {
@@ -127,7 +127,7 @@ final class ZeroedSpace implements AutoCloseable {
         writeZeros(channel, from, PORTION_BYTES);
     }
 
-    /** Like {@link FileSpace#writeZeros}, but aligned, which direct I/O needs, and without garbage. */
+    /** Like {@link FileSpace#writeZeros}, but aligned for direct I/O, and allocation-free. */
     private void writeZeros(final FileChannel target, final long from, final int length) throws IOException {
         zeros.clear().limit(length);
         while (zeros.hasRemaining()) {
@@ -136,8 +136,8 @@ final class ZeroedSpace implements AutoCloseable {
     }
 
     /**
-     * The option for direct I/O. It is found by its name, because newer compilers warn of its class, though its module
-     * exports it.
+     * Returns the option for direct I/O. It is looked up by name because newer compilers warn about its class, even
+     * though its module exports it.
      */
     private static OpenOption directOption() {
         try {
@@ -154,11 +154,11 @@ final class ZeroedSpace implements AutoCloseable {
     }
 
     /**
-     * Fills the page in which new content will end, before the content is written. If that page is not in the page
-     * cache yet, the kernel would otherwise read the rest of it from the disk.
+     * Zero-fills the page in which new content will end, before the content is written. Otherwise, if that page is not
+     * cached, the kernel would read the rest of it from disk.
      *
-     * @param from where the content begins: what stands before is in the file
-     * @param to where it ends
+     * @param from start offset of the content; everything before it is already in the file
+     * @param to end offset of the content
      */
     void fillLastPage(final FileChannel cached, final long from, final long to) throws IOException {
         final long page = to - to % FileSpace.PAGE_BYTES;
@@ -167,7 +167,7 @@ final class ZeroedSpace implements AutoCloseable {
         }
     }
 
-    /** Ends this for good: a flush that hung may end when another process already has the log. */
+    /** Disables zeroing permanently, because a hung flush may return after another process has opened the log. */
     @Override
     public void close() {
         isOff = true;

@@ -1,11 +1,12 @@
 /**
- * The disk: the log's records in Chronicle Queue files, their recovery from damage, and the flush thread. Nothing else
- * in the program imports {@code net.openhft}.
+ * Stores the log's records in Chronicle Queue files. No other part of the daemon imports {@code net.openhft}. This
+ * package holds the record stream, its buffers and disk space management. {@code directory} opens, repairs and flushes
+ * a data directory, and {@code os} wraps system calls.
  *
- * <p>Start at {@link io.quorumlog.store.directory.LogDirectory#open}. The files are Chronicle's: it makes them, maps them, goes
- * from one to the next, and can read them (a test holds us to that). This package does the rest: locking, reserving
- * space ahead, writing many records at once, flushing, reading old files, checking and cutting. Chronicle opens only
- * the newest file, and only after that has got a fresh store header. So of what a crash or a bad disk left in a file,
- * only records with a right checksum are trusted.
+ * <p>Start reading at {@link io.quorumlog.store.directory.LogDirectory#open}. Chronicle creates, maps and rolls the
+ * files, and can read them (a test verifies this). The store does the rest: locking, preallocation, batched writes,
+ * flushing, reading old files, verification and truncation. Chronicle opens only the newest file, and only after its
+ * store header has been rewritten. After a crash or a disk fault, therefore, only records with a valid checksum are
+ * trusted.
  */
 package io.quorumlog.store;

@@ -92,7 +92,7 @@ class FlushMarkerTest {
         final StorageException refusal = assertThrows(StorageException.class, () -> FlushMarker.read(directory));
 
         assertEquals(
-                file() + ": cannot be read (a start without it goes by the log alone): Is a directory",
+                file() + ": cannot be read (if you remove it, startup relies on the log alone): Is a directory",
                 refusal.getMessage());
     }
 }

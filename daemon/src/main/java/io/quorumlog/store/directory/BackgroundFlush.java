@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when to flush what the loop has written in page-cache mode: a second after the last flush, or after
- * {@link #MOST_BYTES}. No client waits for this flush. It limits the loss by a power failure to little more than a
- * second. It also keeps elections short: a vote is flushed together with all that stands before it, which could
- * otherwise be gigabytes.
+ * Decides when to flush what the event loop has written in page-cache mode: one second after the last flush, or after
+ * {@link #MAX_UNFLUSHED_BYTES}. No client waits for this flush. It limits the data lost in a power failure to little
+ * more than one second's worth. It also keeps elections short, because flushing a vote also flushes everything before
+ * it, which could otherwise be gigabytes.
  */
 final class BackgroundFlush {
-    /** With more, the loop's writes would wait longer for a flush (measured with 2 to 64 MiB). */
+    /** A higher limit makes the event loop's writes wait longer for a flush (measured from 2 to 64 MiB). */
     static final int MOST_BYTES = 4 * StoreLayout.MIB;
 
     static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier nanoTime;
-    private final AtomicLong writtenBytes = new AtomicLong(); // added to by the loop
+    private final AtomicLong writtenBytes = new AtomicLong(); // incremented by the event loop
     private volatile long flushedBytes;
     private long flushedNs; // flush thread only
 
@@ -28,12 +28,11 @@ final class BackgroundFlush {
     }
 
     /**
-     * Counts bytes that the loop has written. On the loop's thread, after it has said that the records count as
-     * durable.
+     * Counts bytes that the event loop has written. Called on that thread after it has marked the records as durable.
      *
-     * @param bytes how many. 0 if the flush thread has written them, together with a vote. Its flush need not have
-     *     covered them, so they are to be flushed like others.
-     * @return whether the flush thread has to be woken: it may rest while there is nothing to flush
+     * @param bytes the number of bytes, or 0 if the flush thread wrote the records together with a vote. That flush may
+     *     not have covered them, so they still need a flush.
+     * @return whether to wake the flush thread, which may sleep while there is nothing to flush
      */
     boolean wrote(final long bytes) {
         final long counted = Math.max(1, bytes);
@@ -43,8 +42,8 @@ final class BackgroundFlush {
     }
 
     /**
-     * Nanoseconds until the next flush is due; {@link Long#MAX_VALUE} while there is nothing to flush. On the flush
-     * thread.
+     * Nanoseconds until the next flush is due, or {@link Long#MAX_VALUE} if there is nothing to flush. Flush thread
+     * only.
      */
     long dueInNs() {
         final long unflushed = writtenBytes.get() - flushedBytes;
@@ -55,18 +54,18 @@ final class BackgroundFlush {
     }
 
     /**
-     * Bytes that the loop has written, for {@link #flushed}. On the flush thread, before it looks what there is to
-     * flush.
+     * Total bytes that the event loop has written, to be passed to {@link #flushed}. The flush thread must read this
+     * before it determines what to flush.
      */
     long writtenBytes() {
         return writtenBytes.get();
     }
 
     /**
-     * Notes the end of a flush. On the flush thread.
+     * Records a completed flush. Flush thread only.
      *
-     * @param bytes how much of what the loop has written the flush covers
-     * @return how much of that no earlier flush covered
+     * @param bytes how many of the bytes written by the event loop the flush covers
+     * @return how many of those bytes no earlier flush covered
      */
     long flushed(final long bytes) {
         final long more = bytes - flushedBytes;

@@ -27,16 +27,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the raw bytes of Chronicle files, in large chunks and without Chronicle. Nobody writes to these files: they are
- * a stopped log's, or the older ones of a running node ({@link Scrubber}). The store header and the index tables are
- * skipped, because they stand at constant places and hold nothing that we need. Pages that were read and are older than
- * what the page cache is to hold ({@link PageCacheLimiter}) are dropped from it at once. So reading uses the same memory
- * again, which is faster than to take more and more.
+ * Reads the raw bytes of Chronicle files in large chunks, without using Chronicle. The files are not being written:
+ * they belong to a stopped node, or are the older files of a running node ({@link Scrubber}). The store header and the
+ * index tables are skipped, because they have fixed offsets and hold nothing that is needed. Pages older than the part
+ * of the log that should stay cached ({@link PageCacheLimiter}) are evicted as soon as they have been read. Reading
+ * thus reuses the same memory, which is faster than allocating more and more.
  */
 final class ChronicleFiles implements StoredFiles {
     private static final int CHUNK_BYTES = StoreLayout.MIB;
 
-    /** Bytes read first, so that a reader that wants one record is spared the rest. */
+    /** Size of the first read. It is small so that reading a single record is cheap. */
     private static final int FIRST_CHUNK_BYTES = 16 * 1024;
 
     private static final int UNKNOWN = -1;
@@ -68,13 +68,13 @@ final class ChronicleFiles implements StoredFiles {
     }
 
     /**
-     * Number of a file. A name that is not ours is refused, because Chronicle takes all files with its suffix for its
-     * own, whatever their names mean.
+     * Returns a file's number. Rejects foreign names, because Chronicle treats every file with its suffix as part of
+     * the queue, whatever the rest of the name is.
      */
     private int number(final String name) {
         if (!FileCycle.isFileName(name)) {
             throw new StorageException("data directory " + directory + ": " + name
-                    + " is no file of this log, and must not lie among them");
+                    + " is not a file of this log; move it out of the directory");
         }
         return FileCycle.fileNumber(name);
     }
@@ -87,20 +87,20 @@ final class ChronicleFiles implements StoredFiles {
     @Override
     public boolean isForeign(final int file) {
         final Path path = directory.resolve(FileCycle.fileName(file));
-        final ByteBuffer begin = ByteBuffer.allocate(StoreFormat.NAME_OFFSET + StoreFormat.NAME_LENGTH);
+        final ByteBuffer prefix = ByteBuffer.allocate(StoreFormat.NAME_OFFSET + StoreFormat.NAME_LENGTH);
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            while (begin.hasRemaining() && channel.read(begin) >= 0) {
-                // A read may bring less than was asked for.
+            while (prefix.hasRemaining() && channel.read(prefix) >= 0) {
+                // A read may return fewer bytes than requested.
             }
         } catch (final IOException e) {
             throw new StorageException(path + ": cannot be read: " + IoErrors.of(e), e);
         }
-        return !StoreFormat.isBegun(begin);
+        return !StoreFormat.isBegun(prefix);
     }
 
     @Override
     public long flushedBefore() {
-        // A copy's note may have been copied later than the files. What it speaks of may never have been in them.
+        // A copy's flush marker may be newer than its log files, and refer to records that they never contained.
         return origin == Origin.COPY ? 0 : FlushMarker.read(directory);
     }
 
@@ -124,12 +124,12 @@ final class ChronicleFiles implements StoredFiles {
     }
 
     /**
-     * One pass over a file. The buffer holds the file from {@code bufferStart} on, and moves along; it grows when a
-     * record is larger.
+     * One pass over a file. The buffer is a sliding window that begins at {@code bufferStart}, and grows to fit large
+     * records.
      */
     private static final class FileScan implements Scan {
         private final Path path;
-        private final AdvisedFile letGo; // to drop pages from the page cache; or null
+        private final AdvisedFile letGo; // null if pages should stay in the page cache
         private final FileChannel channel;
         private final long fileLength;
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -138,17 +138,17 @@ final class ChronicleFiles implements StoredFiles {
         private long bufferStart;
         private int buffered;
         private int chunk; // bytes read at a time
-        private long document; // where next() looks
+        private long document; // offset of the document that next() reads
         private long offset;
 
         /**
-         * @param document where it begins
-         * @param letGo the same file, if the pages read are to be dropped from the page cache; else null
+         * @param document offset of the first document to read
+         * @param advised the same file if pages should be evicted from the page cache after reading, else null
          */
-        FileScan(final Path path, final long document, final AdvisedFile letGo) {
+        FileScan(final Path path, final long document, final AdvisedFile advised) {
             this.path = path;
             this.document = document;
-            this.letGo = letGo;
+            this.letGo = advised;
             FileChannel opened = null;
             try {
                 opened = FileChannel.open(path, StandardOpenOption.READ);
@@ -189,7 +189,7 @@ final class ChronicleFiles implements StoredFiles {
         public Found resync(final long brokenOffset) {
             long candidate = StoreFormat.align(
                     Math.max(brokenOffset - StoreFormat.DOCUMENT_HEADER_LENGTH + 1, StoreFormat.FIRST_DOCUMENT));
-            long end = candidate; // behind the last bytes that are not zero
+            long end = candidate; // just after the last non-zero bytes
             for (; candidate + StoreFormat.DOCUMENT_HEADER_LENGTH <= fileLength; candidate += BitUtil.SIZE_OF_INT) {
                 final int at = fetch(candidate, StoreFormat.DOCUMENT_HEADER_LENGTH);
                 if (buffer.getInt(at, LITTLE_ENDIAN) != 0) {
@@ -205,7 +205,7 @@ final class ChronicleFiles implements StoredFiles {
             return Found.END;
         }
 
-        /** Whether the document's length fits the file and is that of the record in it. */
+        /** Whether the document fits in the file and its length matches that of the record in it. */
         private boolean isRecord(final long start) {
             final int length = StoreFormat.recordLength(
                     buffer.getInt(fetch(start, StoreFormat.DOCUMENT_HEADER_LENGTH), LITTLE_ENDIAN));
@@ -247,7 +247,7 @@ final class ChronicleFiles implements StoredFiles {
             return true;
         }
 
-        /** Makes sure that a range within the file is in the buffer; returns where it begins there. */
+        /** Ensures that a range of the file is in the buffer, and returns the range's offset in the buffer. */
         private int fetch(final long start, final int length) {
             if (start < bufferStart || start + length > bufferStart + buffered) {
                 fill(start, length);
@@ -265,7 +265,7 @@ final class ChronicleFiles implements StoredFiles {
             bytes.clear();
             try {
                 while (bytes.hasRemaining() && channel.read(bytes, start + bytes.position()) >= 0) {
-                    // A read may bring less than was asked for.
+                    // A read may return fewer bytes than requested.
                 }
             } catch (final IOException e) {
                 throw failed(e);
@@ -278,7 +278,7 @@ final class ChronicleFiles implements StoredFiles {
             }
         }
 
-        /** @param end where the part that has been read ends; 0 for the whole file */
+        /** @param end end offset of the part that has been read, or 0 for the whole file */
         private void letGo(final long end) {
             if (letGo != null) {
                 letGo.doNotNeed(0, end);
@@ -292,8 +292,8 @@ final class ChronicleFiles implements StoredFiles {
         }
 
         /**
-         * Frees the buffer at once. A node that makes no garbage collects none, and would keep a buffer for each file
-         * that it has recovered. A reader that still looks at the record fails at its bounds check.
+         * Frees the buffer immediately. A node that produces no garbage runs no garbage collection, and would otherwise
+         * keep one buffer per recovered file. A reader that still accesses the record fails its bounds check.
          */
         private void free() {
             record.wrap(0, 0);

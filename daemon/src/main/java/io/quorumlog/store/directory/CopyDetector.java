@@ -29,30 +29,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A note, beside the log's files, that names its own time of birth. A copy of the directory has the note's text, but
- * was born later, so a start knows a copy by it. Nobody can set a file's birth, and a file keeps it when it is renamed,
- * or when its disk gets another number or place.
+ * Detects a copied data directory by means of the {@code BIRTH} file, which contains its own creation time. A copy has
+ * the same content but a later creation time. A creation time cannot be set, and does not change when the file is
+ * renamed or its disk is renumbered or moved.
  *
- * <p>A copy that is put back over the directory leaves the note's file as it is, and changes only the text. So the note
- * is made anew now and then, each time as a new file. Then the text in an older copy is that of another birth.
+ * <p>Restoring a copy over the directory may keep the existing file and change only its content. The file is therefore
+ * re-created periodically, so that an older copy contains the creation time of an earlier file.
  *
- * <p>A restore may also skip the note: rsync does, because its size and modification time rarely change. So the note holds
- * a {@link LogAnchor}, and the creation time of the log file in which the anchor lies. A restored log lacks the anchor
- * if it was written in place, and has a new creation time if it was renamed into place.
+ * <p>A restore may also skip the file. rsync does, because the size and modification time rarely change. The file
+ * therefore also holds a {@link LogAnchor} and the creation time of the log file that contains the anchor. A restored
+ * log lacks the anchor if it was written in place, and has a new creation time if it was renamed into place.
  *
- * <p>Where no birth is known, Java gives the time of the last change instead, or 1970. So that time is set to a fixed
- * one, by which both can be told from a birth.
+ * <p>If the creation time is unavailable, Java returns the modification time or 1970. The modification time is set to a
+ * fixed value so that both cases can be told from a real creation time.
  *
- * <p>One thread at a time.
+ * <p>Used by one thread at a time.
  */
 final class CopyDetector {
     static final String NAME = "BIRTH";
     static final String UNFINISHED_NAME = "BIRTH.new";
 
-    /** Time of the last change of each note. File systems hold whole seconds, and years from 1980 on. */
+    /** The modification time of every BIRTH file. All file systems can store whole seconds and years from 1980 on. */
     private static final Instant CHANGED = Instant.ofEpochSecond(TimeUnit.DAYS.toSeconds(10_957)); // 2000-01-01
 
-    /** Longest time between two notes while the log grows. */
+    /** Maximum time between two renewals while the log grows. */
     static final long SPACING_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String UNKNOWN = "unknown";
@@ -70,9 +70,9 @@ final class CopyDetector {
     private final LongSupplier nanoTime;
     private long madeFor = RecordStream.NONE; // position of the anchor
     private long madeNs;
-    private Thread aside; // makes the note anew, or has done so; null before the first one
+    private Thread aside; // runs the latest renewal; null before the first
 
-    /** How the system tells when a file was born. */
+    /** Looks up the creation time of a file. */
     interface Births {
         Instant of(Path file) throws IOException;
     }
@@ -81,9 +81,9 @@ final class CopyDetector {
         this(directory, file -> attributes(file).creationTime().toInstant(), nanoTime);
     }
 
-    CopyDetector(final Path directory, final Births births, final LongSupplier nanoTime) {
+    CopyDetector(final Path directory, final Births creationTimes, final LongSupplier nanoTime) {
         this.directory = directory;
-        this.births = births;
+        this.births = creationTimes;
         this.nanoTime = nanoTime;
         path = directory.resolve(NAME);
         madeNs = nanoTime.getAsLong();
@@ -94,27 +94,27 @@ final class CopyDetector {
     }
 
     /**
-     * What the note tells about its directory.
+     * Determines the directory's origin from its BIRTH file.
      *
-     * @throws StorageException if it can't be read
+     * @throws StorageException if the file cannot be read
      */
     Origin origin() {
         try (InputStream file = Files.newInputStream(path)) {
             final String content = new String(file.readNBytes(MAX_BYTES), US_ASCII);
             final Matcher text = TEXT.matcher(content);
             if (!text.matches()) {
-                return Origin.COPY; // One that was broken off: a node never leaves half a note.
+                return Origin.COPY; // An interrupted copy: a node never leaves a partial file.
             }
             final Instant found = birth(path);
-            final boolean isBirthKnown = text.group(1) != null && found != null;
+            final boolean isTimeKnown = text.group(1) != null && found != null;
             final LogAnchor anchor = LogAnchor.parse(content);
-            if (isBirthKnown && (!isSame(instant(text), found) || isLogFileReplaced(anchor, content))) {
+            if (isTimeKnown && (!isSame(instant(text), found) || isLogFileReplaced(anchor, content))) {
                 return Origin.COPY;
             }
             if (anchor != null && !anchor.isReachedBy(new ChronicleFiles(directory))) {
-                return isBirthKnown && hasFileCreatedAfter(found, anchor) ? Origin.COPY : Origin.MIXED;
+                return isTimeKnown && hasFileCreatedAfter(found, anchor) ? Origin.COPY : Origin.MIXED;
             }
-            return isBirthKnown ? Origin.ITS_OWN : Origin.BIRTH_UNKNOWN;
+            return isTimeKnown ? Origin.ITS_OWN : Origin.BIRTH_UNKNOWN;
         } catch (final NoSuchFileException e) {
             return Origin.NOT_NOTED;
         } catch (final IOException e) {
@@ -130,11 +130,11 @@ final class CopyDetector {
                 && !isSame(instant(created), births.of(logFile(anchor)));
     }
 
-    /** Damage creates no file, so such a file shows that a restore has removed the end of the log. */
-    private boolean hasFileCreatedAfter(final Instant noteCreated, final LogAnchor anchor) throws IOException {
+    /** Damage never creates a file, so such a file shows that a restore has removed the end of the log. */
+    private boolean hasFileCreatedAfter(final Instant birthFileCreated, final LogAnchor anchor) throws IOException {
         for (final int file : new ChronicleFiles(directory).numbers()) {
             if (file <= anchor.file()
-                    && births.of(directory.resolve(FileCycle.fileName(file))).isAfter(noteCreated)) {
+                    && births.of(directory.resolve(FileCycle.fileName(file))).isAfter(birthFileCreated)) {
                 return true;
             }
         }
@@ -153,29 +153,29 @@ final class CopyDetector {
         return String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano());
     }
 
-    /** When a file was born whose last change has been set to {@link #CHANGED}; null if that is not known. */
+    /** Returns the creation time of a file whose modification time is {@link #FIXED_MTIME}, or null if unknown. */
     private Instant birth(final Path file) throws IOException {
-        final Instant birth = births.of(file);
-        return birth.equals(CHANGED) || birth.getEpochSecond() <= 0 ? null : birth;
+        final Instant created = births.of(file);
+        return created.equals(CHANGED) || created.getEpochSecond() <= 0 ? null : created;
     }
 
     /**
-     * Whether two times are the same, as far as the second one is exact. A disk may hold a time in coarser units than
-     * memory does, so that it changes when the disk is mounted again.
+     * Whether two times are equal at the precision of {@code found}. A disk may store times at a coarser precision than
+     * memory, so a time can change when the disk is remounted.
      */
-    static boolean isSame(final Instant noted, final Instant found) {
+    static boolean isSame(final Instant recorded, final Instant found) {
         int unit = 1;
         while (unit < NANOS_PER_SECOND && found.getNano() % (unit * 10L) == 0) {
             unit *= 10;
         }
-        return noted.getEpochSecond() == found.getEpochSecond() && noted.getNano() / unit == found.getNano() / unit;
+        return recorded.getEpochSecond() == found.getEpochSecond() && recorded.getNano() / unit == found.getNano() / unit;
     }
 
     /**
-     * Makes the note anew. A crash leaves either the old one or the new one.
+     * Re-creates the BIRTH file. A crash leaves either the old file or the new one.
      *
-     * @param hardState position of a flushed hard-state record; {@link RecordStream#NONE} if there is none
-     * @throws StorageException if that can't be done; the old note is still there, and as true as it was
+     * @param hardState position of a flushed hard-state record, or {@link RecordStream#NONE}
+     * @throws StorageException on failure; the old file remains and is as valid as before
      */
     void make(final long hardState) {
         madeFor = hardState;
@@ -187,29 +187,29 @@ final class CopyDetector {
         final LogAnchor anchor =
                 hardState == RecordStream.NONE ? null : LogAnchor.at(new ChronicleFiles(directory), hardState);
         try {
-            final Instant birth = write(true, anchor);
-            final Instant found = birth == null ? null : birth(path);
-            if (birth != null && (found == null || !isSame(birth, found))) {
-                // Windows gives a file the birth of the one that it replaces. Such births say nothing.
+            final Instant created = write(true, anchor);
+            final Instant found = created == null ? null : birth(path);
+            if (created != null && (found == null || !isSame(created, found))) {
+                // Windows gives a file the creation time of the file that it replaces, which makes the time useless.
                 write(false, anchor);
             }
         } catch (final IOException e) {
-            throw failed("made", e);
+            throw failed("created", e);
         }
         FileForce.forceDirectory(directory);
     }
 
-    /** @return the birth that the note now names; null if it names none */
-    private Instant write(final boolean isBirthTold, final LogAnchor anchor) throws IOException {
+    /** @return the creation time that was recorded, or null if none was */
+    private Instant write(final boolean recordsTime, final LogAnchor anchor) throws IOException {
         final Path unfinished = directory.resolve(UNFINISHED_NAME);
-        Files.deleteIfExists(unfinished); // To write into an old file would keep that one's birth.
-        final Instant birth;
+        Files.deleteIfExists(unfinished); // Reusing an old file would keep its creation time.
+        final Instant created;
         try (FileChannel channel = FileChannel.open(unfinished, CREATE, TRUNCATE_EXISTING, WRITE)) {
             setChanged(unfinished);
-            birth = isBirthTold ? birth(unfinished) : null;
-            final String content = (birth == null ? UNKNOWN : text(birth)) + "\n"
+            created = recordsTime ? birth(unfinished) : null;
+            final String content = (created == null ? UNKNOWN : text(created)) + "\n"
                     + (anchor == null ? "" : anchor.line())
-                    + (anchor == null || birth == null ? "" : "file " + text(births.of(logFile(anchor))) + "\n");
+                    + (anchor == null || created == null ? "" : "file " + text(births.of(logFile(anchor))) + "\n");
             final ByteBuffer text = ByteBuffer.wrap((content + EXPLANATION).getBytes(US_ASCII));
             while (text.hasRemaining()) {
                 channel.write(text);
@@ -218,7 +218,7 @@ final class CopyDetector {
             channel.force(true);
         }
         Files.move(unfinished, path, ATOMIC_MOVE);
-        return birth;
+        return created;
     }
 
     private static void setChanged(final Path file) throws IOException {
@@ -226,8 +226,8 @@ final class CopyDetector {
     }
 
     /**
-     * Whether a running node is to make the note anew: the log has begun another file, or has grown and it is
-     * time. Not while a renewal is in progress.
+     * Whether a running node should re-create the BIRTH file: the log has rolled, or has grown and the renewal interval
+     * has passed. Returns false while a renewal is in progress.
      */
     boolean isDue(final long hardState) {
         return hardState > madeFor
@@ -237,8 +237,8 @@ final class CopyDetector {
     }
 
     /**
-     * Makes the note anew while a node runs. This happens on a thread of its own, because it needs flushes, which would
-     * hold up those of the log.
+     * Re-creates the BIRTH file while the node runs. Uses a separate thread, because the required flushes would delay
+     * the log's flushes.
      */
     void renew(final long hardState) {
         madeFor = hardState;
@@ -248,29 +248,29 @@ final class CopyDetector {
         aside.start();
     }
 
-    /** Makes the note anew when a node stops. */
+    /** Re-creates the BIRTH file during shutdown. */
     void renewAtEnd(final long hardState) {
         try {
             if (aside != null) {
                 aside.join();
             }
             renewIfOwn(Math.max(hardState, madeFor));
-        } catch (final InterruptedException nobodyInterrupts) {
+        } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * Makes the note anew if the one in its place is this node's. If it is not, somebody has laid a copy over the
-     * directory, which the next start has to know.
+     * Re-creates the BIRTH file only if it is still this node's own. Otherwise a copy has been restored over the
+     * directory, and the next startup must detect that.
      */
     private void renewIfOwn(final long hardState) {
         try {
             if (!origin().isRestored()) {
                 write(hardState);
             }
-        } catch (final StorageException oldNoteStays) {
-            // The disk may be full. That is no reason to end a node, for the old note is true, too.
+        } catch (final StorageException ignored) {
+            // The disk may be full. That is no reason to stop the node, because the old file is still valid.
         }
     }
 

@@ -24,13 +24,13 @@ import java.nio.file.Path;
 import java.util.Iterator;
 
 /**
- * Cuts a log where damage begins, for a member that others can bring up to date again. Nothing is lost: what is cut off
- * is first put into a directory {@code damaged-N} beside the files, for a person to look at.
+ * Truncates a log at the first damage, on a member that the other members can bring up to date again. Nothing is
+ * discarded: the removed data is first saved in a subdirectory {@code damaged-N} for the operator to inspect.
  *
- * <p>Until the member has been brought up to date, it must know that it held more than it holds now. But a log that has
- * been cut looks like any other. So the directory is called {@code damaged-N.partial} while the repair is under way,
- * and a start that finds one goes on as if it had found the damage itself. The directory gets its final name when a
- * durable record in the log says what happened. A crash may cut any step short, and each step can be repeated.
+ * <p>Until the member has caught up, it must remember that it has lost entries, but a truncated log looks like any
+ * other. The subdirectory is therefore named {@code damaged-N.partial} while the repair is pending, and a startup that
+ * finds one continues as if it had found the damage itself. The subdirectory gets its final name once a durable log
+ * record notes the loss. A crash may interrupt any step, and every step can be repeated.
  */
 public final class DamageRepair {
     private static final String PREFIX = "damaged-";
@@ -39,8 +39,8 @@ public final class DamageRepair {
 
     private final Path directory;
     private final StoredFiles files;
-    private Path aside; // null while no repair is under way
-    private String damage = "the log was found damaged by an earlier start";
+    private Path aside; // null unless a repair is pending
+    private String damage = "an earlier startup found the log damaged";
 
     public DamageRepair(final Path directory, final StoredFiles files) {
         this.directory = directory;
@@ -49,8 +49,8 @@ public final class DamageRepair {
     }
 
     /**
-     * The directory of a repair that the log does not mention yet; null if there is none. Directories of earlier
-     * repairs don't count: a person may have taken some of them away, perhaps to make room for this repair.
+     * Returns the directory of a repair that the log does not record yet, or null. Directories of earlier repairs are
+     * ignored, because the operator may have removed some of them, perhaps to free space for this repair.
      */
     static Path underWay(final Path directory) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, PREFIX + "*" + PARTIAL)) {
@@ -61,29 +61,29 @@ public final class DamageRepair {
         }
     }
 
-    /** Whether records were cut off, by this start or one before, and the log does not say so yet. */
+    /** Whether this or an earlier startup removed records, and the log does not record that yet. */
     boolean isUnderWay() {
         return aside != null;
     }
 
     /**
-     * Sets aside everything from where the damage begins, and cuts it off.
+     * Saves everything from the damaged position on, and removes it from the log.
      *
-     * @throws StorageException if that can't be done, perhaps for want of room; what was done so far is sound
+     * @throws StorageException on failure, for example if the disk is full; the steps completed so far remain valid
      */
     void cutOff(final DamagedLogException found) {
         damage = found.getMessage();
         cutOff(found.position());
     }
 
-    /** Sets aside everything from a position on, and cuts it off. */
+    /** Saves everything from a position on, and removes it from the log. */
     void cutOff(final long position) {
         final int cutFile = RecordStream.file(position);
         final long offset = RecordStream.offset(position);
         try {
             begin();
             final int[] numbers = files.numbers();
-            // The newest first, so that no gap is ever left.
+            // Move the newest file first, so that the log never has a gap.
             for (int i = numbers.length - 1; i >= 0 && numbers[i] > cutFile; i--) {
                 move(numbers[i]);
             }
@@ -96,7 +96,7 @@ public final class DamageRepair {
             FileForce.forceDirectory(aside);
             FileForce.forceDirectory(directory);
         } catch (final IOException e) {
-            throw new StorageException(damage + "; it can't be set aside: " + IoErrors.of(e), e);
+            throw new StorageException(damage + "; the damaged files can't be set aside: " + IoErrors.of(e), e);
         }
     }
 
@@ -110,11 +110,11 @@ public final class DamageRepair {
             FileForce.forceDirectory(directory);
             aside = path(n, PARTIAL);
         }
-        // The log will not reach the noted position any more. The deletion is forced with the rest.
+        // The log will no longer reach the marked position. The deletion is flushed with the other changes.
         Files.deleteIfExists(directory.resolve(FlushMarker.NAME));
     }
 
-    /** Copies a file aside. A complete copy is kept: it is the file as it was found before a crash. */
+    /** Copies a file to the repair directory. An existing complete copy is kept: it shows the file before a crash. */
     private void copy(final int file) throws IOException {
         final Path target = aside.resolve(FileCycle.fileName(file));
         if (Files.exists(target)) {
@@ -134,8 +134,8 @@ public final class DamageRepair {
 
     private void move(final int file) throws IOException {
         Path target = aside.resolve(FileCycle.fileName(file));
-        // A file of this name is there if the log was repaired, went on, and was found damaged again before it could
-        // say so.
+        // The name is taken if the log was repaired, continued, and was found damaged again before it could record the
+        // repair.
         for (int n = 2; Files.exists(target); n++) {
             target = aside.resolve(FileCycle.fileName(file) + "-" + n);
         }
@@ -150,9 +150,9 @@ public final class DamageRepair {
     }
 
     /**
-     * Ends the repair. By now the log says, durably, what happened.
+     * Completes the repair. The log must already hold a durable record of it.
      *
-     * @return what happened, for a person
+     * @return a description of the repair for the operator
      */
     String finish() {
         final Path done = aside.resolveSibling(aside.getFileName().toString().replace(PARTIAL, ""));
@@ -164,7 +164,7 @@ public final class DamageRepair {
         FileForce.forceDirectory(directory);
         aside = null;
         return damage + "; the damaged files are now in " + done
-                + ", and entries from there on will come from the leader";
+                + ", and the removed entries will be fetched from the leader";
     }
 
     private Path path(final int n, final String suffix) {

@@ -19,19 +19,20 @@ import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 
 /**
- * Makes records durable, on a thread of its own beside the loop. See {@code docs/internals/durability.md}.
+ * Makes records durable on a dedicated thread. See {@code docs/internals/durability.md}.
  *
- * <p>A flush covers the records up to the number that the loop has asked for. This number is read before the write
- * begins, because only records appended by then are surely covered. Records appended meanwhile wait for the next flush,
- * which covers them all (group commit).
+ * <p>A flush covers the records up to the sequence number that the event loop has requested. That number is read before
+ * the write starts, because only records appended by then are certain to be covered. Records appended during a flush
+ * wait for the next one, which covers them all (group commit).
  *
- * <p>Files left by a roll are forced first, then the current one, then, once for each new file, the directory. So no
- * durable record is in a file that could vanish. After a failed force the thread ends and says so. It never tries
- * again, because the kernel reports a failed write once, and may then call pages clean that never reached the disk.
+ * <p>Files closed by a roll are flushed first, then the current file, and then, once per new file, the directory. A
+ * durable record is therefore never in a file that could vanish. After a failed flush, the thread reports the failure
+ * and exits. It never retries, because the kernel reports a failed write only once and may then mark pages as clean
+ * that never reached the disk.
  *
- * <p>Between flushes the thread looks after {@link LogSpace}, {@link ZeroedSpace}, {@link PageCacheLimiter},
- * {@link FlushMarker} and {@link CopyDetector}. {@link DirectoryWatch} sees to it that no record counts as durable that a
- * later start would not find.
+ * <p>Between flushes, the thread maintains {@link LogSpace}, {@code ZeroedSpace}, {@link PageCacheLimiter},
+ * {@link FlushMarker} and {@link CopyDetector}. {@link DirectoryWatch} ensures that a record counts as durable only if
+ * a later startup would find it.
  */
 public final class FlushThread {
 
@@ -60,16 +61,16 @@ public final class FlushThread {
     private volatile boolean isStopping;
 
     private long flushedHardState = RecordStream.NONE; // flush thread only; a position
-    private int firstUnforcedFile; // flush thread only; older files need no force
+    private int firstUnforcedFile; // flush thread only; older files need no flush
     private int directoryForcedFor = -1; // flush thread only
-    private boolean isDiskFull; // flush thread only; it is reported once
+    private boolean isDiskFull; // flush thread only; a full disk is reported once
 
     /**
-     * @param pageCache whether records count as durable when they are in the page cache
-     * @param wakeUp wakes the loop; called on either thread when the durable number has risen or space has been
-     *     reserved
-     * @param onFailure called on the flush thread. A full disk is reported once, with {@link NoSpaceException}, and
-     *     flushes go on. After any other failure (of a write, a force or a reservation) the thread ends.
+     * @param pageCache whether records count as durable once they are in the page cache
+     * @param wakeUp wakes the event loop; called on either thread when the durable sequence number has advanced or
+     *     space has been reserved
+     * @param onFailure called on the flush thread. A full disk is reported once, as a {@link NoSpaceException}, and
+     *     flushing continues. After any other failure of a write, flush or reservation, the thread exits.
      */
     public FlushThread(
             final OpenedLog log,
@@ -89,7 +90,7 @@ public final class FlushThread {
     FlushThread(
             final ChronicleRecordStream stream,
             final Force force,
-            final CopyDetector birthNote,
+            final CopyDetector copyDetector,
             final boolean pageCache,
             final Runnable wakeUp,
             final Consumer<StorageException> onFailure,
@@ -102,7 +103,7 @@ public final class FlushThread {
         this.nanoTime = nanoTime;
         this.force = force;
         directory = stream.watch();
-        this.birthNote = birthNote;
+        this.birthNote = copyDetector;
         this.pageCache = pageCache;
         this.wakeUp = wakeUp;
         this.onFailure = onFailure;
@@ -117,15 +118,15 @@ public final class FlushThread {
     }
 
     /**
-     * Asks that all records up to a number become durable. Costs next to nothing if there is nothing new. On the loop's
-     * thread.
+     * Requests that all records up to a sequence number become durable. Very cheap if there are no new records.
+     * Event-loop thread only.
      *
-     * <p>In page-cache mode this writes the records at once, and they count as durable. Hard states are still flushed,
-     * because a forgotten vote could elect two leaders. Records behind an unflushed hard state wait with it, because
-     * the durable number can't pass over it.
+     * <p>In page-cache mode, this writes the records immediately and they count as durable. Hard states are still
+     * flushed, because a forgotten vote could elect two leaders. Records after an unflushed hard state wait for its
+     * flush, because the durable sequence number cannot skip it.
      *
-     * @param recordSeq number of the last record appended; never falls
-     * @param withHardState whether one of the records since the last call is a hard state
+     * @param recordSeq sequence number of the last appended record; never decreases
+     * @param withHardState whether a hard state was appended since the last call
      */
     public void request(final long recordSeq, final boolean withHardState) {
         if (recordSeq <= durableSeq) {
@@ -148,14 +149,12 @@ public final class FlushThread {
         }
     }
 
-    /** Number of the last record that survives a crash, as far as this mode promises; never falls. */
+    /** Sequence number of the last record that is durable by this mode's guarantee. Never decreases. */
     public long durableSeq() {
         return durableSeq;
     }
 
-    /**
-     * Number of the last record that has really been flushed; in page-cache mode it lags behind {@link #durableSeq}.
-     */
+    /** Sequence number of the last record flushed to disk. In page-cache mode, it lags behind {@link #durableSeq}. */
     public long flushedSeq() {
         return flushedSeq;
     }
@@ -165,17 +164,17 @@ public final class FlushThread {
         return flushes;
     }
 
-    /** What the flushes have taken so far. Any thread. */
+    /** The durations and total size of the flushes so far. Any thread. */
     public FlushFigures figures() {
         return new FlushFigures(flushTimes.copy(), flushedBytes);
     }
 
     /**
-     * Forces all that was appended, in either mode, and ends the thread.
+     * Flushes all appended records, in either mode, and stops the thread.
      *
-     * @param lastSeq number of the last record appended
-     * @param timeoutNs longest time to wait for that
-     * @return whether everything is flushed; false after a failure or when the time was not enough
+     * @param lastSeq sequence number of the last appended record
+     * @param timeoutNs maximum time to wait
+     * @return true if everything was flushed, false after a failure or a timeout
      */
     public boolean stop(final long lastSeq, final long timeoutNs) {
         requestedSeq = Math.max(requestedSeq, lastSeq);
@@ -217,11 +216,11 @@ public final class FlushThread {
 
     private void flushUntilStopped() {
         while (true) {
-            // These two come before the work, so that a request during it is not missed.
+            // Access both flags before the work, so that a request that arrives during the work is not missed.
             isWoken = false;
             final boolean last = isStopping;
             if (requestedSeq <= flushedSeq) {
-                directory.check(); // An idle node notices within a second. A flush checks by itself.
+                directory.check(); // An idle node notices within a second. flush() does its own check.
             }
             maintainSpace();
             final long writtenByLoop = background.writtenBytes();
@@ -251,7 +250,7 @@ public final class FlushThread {
     }
 
     private void renewBirthNote(final boolean last) {
-        // Otherwise a copy that has taken the directory's place might look like the original from now on.
+        // Otherwise a copy that has replaced the directory might look like the original from now on.
         directory.check();
         if (last) {
             birthNote.renewAtEnd(flushedHardState);
@@ -260,7 +259,7 @@ public final class FlushThread {
         }
     }
 
-    /** Nanoseconds until there is work that needs no request. */
+    /** Nanoseconds until timed work is due. */
     private long dueInNs() {
         return Math.min(space.dueInNs(), Math.min(flushedNote.dueInNs(), background.dueInNs()));
     }
@@ -281,7 +280,7 @@ public final class FlushThread {
 
     private void flush(final long target, final long writtenByLoop) {
         final long startedNs = nanoTime.getAsLong();
-        final long hardState = stream.lastHardState(); // first, so that it lies in a file that is forced below
+        final long hardState = stream.lastHardState(); // read first, so that its file is flushed below
         final int currentFile = space.currentFile();
         final long bytes = stream.write();
         for (int file = firstUnforcedFile; file <= currentFile; file++) {
@@ -293,16 +292,16 @@ public final class FlushThread {
         }
         firstUnforcedFile = currentFile;
         flushedHardState = hardState;
-        directory.check(); // else what is acknowledged now might be lost already
-        flushedSeq = target; // Before durableSeq. The loop may see it a moment earlier, and it is true by then.
-        if (target > durableSeq) { // else the loop may have raised it further
+        directory.check(); // otherwise records that are already lost might be acknowledged
+        flushedSeq = target; // Set before durableSeq. The event loop may see it early, but it is already true.
+        if (target > durableSeq) { // the event loop may have advanced it further
             durableSeq = target;
         }
         flushTimes.record(nanoTime.getAsLong() - startedNs, 1);
         flushedBytes += bytes + background.flushed(writtenByLoop);
         flushes++;
         wakeUp.run();
-        if (!pageCache) { // in page-cache mode the loop writes, and would wait for this
+        if (!pageCache) { // in page-cache mode the event loop writes, and zeroing would block it
             stream.zeroAhead(bytes);
         }
     }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 
 /**
- * Identifies a flushed hard-state record. The {@link CopyDetector} stores an anchor, so a start can tell that the log files
- * are older than the note: they lack the record. Flushed records never change, so neither a crash nor an older release
- * invalidates an anchor.
+ * Identifies a flushed hard-state record. {@link CopyDetector} stores an anchor in the BIRTH file, so that startup can
+ * recognize older log files: they lack the record. Flushed records never change, so neither a crash nor an older
+ * release invalidates an anchor.
  *
  * @param position of the record
  * @param checksum of the record

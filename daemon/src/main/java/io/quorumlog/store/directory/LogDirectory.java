@@ -44,34 +44,35 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * A node's data directory, held by a lock. Opening it goes in this order, and may be cut short by a crash anywhere:
+ * A node's locked data directory. Opening it takes these steps, and a crash may interrupt any of them:
  * <ol>
- *   <li>The directory is made if it is not there, locked, and freed of what a killed process left behind.
- *   <li>{@link Recovery} reads the files and says where the log ends; damaged files are set aside
+ *   <li>The directory is created if necessary, locked, and cleared of files left by a killed process.
+ *   <li>{@link Recovery} reads the files and determines where the log ends. Damaged files are set aside
  *       ({@link DamageRepair}).
- *   <li>What lies behind that end is removed, newest file first. The newest file left is cut. Files whose entries are
- *       trimmed are deleted, and the stream is opened.
+ *   <li>Everything after that end is removed, newest file first, and the newest remaining file is truncated. Files
+ *       whose entries are trimmed are deleted, and the stream is opened.
  * </ol>
  *
- * <p>{@code docs/internals/durability.md} tells which files a start reads. A {@link Scrubber} reads the others later.
+ * <p>{@code docs/internals/durability.md} explains which files startup reads. A {@link Scrubber} reads the others
+ * later.
  *
- * <p>Chronicle can't cut a file, and damage in its store header makes it lose records or hang. So we cut the file
- * itself, and always write a fresh store header over the old one. Its bytes are the same for every file
- * ({@link StoreFormat}), so a start after a crash can do it again.
+ * <p>Chronicle cannot truncate a file, and a damaged store header makes it lose records or hang. This class therefore
+ * truncates the file directly and always rewrites the store header. The header is the same for every file
+ * ({@link StoreFormat}), so this step can be repeated after a crash.
  */
 public final class LogDirectory implements AutoCloseable {
-    /** In a smaller cluster, the other members are no majority without this one. */
+    /** In a smaller cluster, the other members do not form a majority without this one. */
     private static final int SMALLEST_CLUSTER_THAT_REPAIRS = 3;
 
     private static final int SMALLEST_CLUSTER_WITH_OTHERS = 2;
 
-    /** Number of the newest files that a start reads. This takes 0.2 s, or half a second from a disk. */
+    /** How many of the newest files startup reads. This takes 0.2 s, or 0.5 s from disk. */
     private static final int FILES_READ = 5;
 
     /** The setting that names the directory. */
     private static final String SETTING = "data-dir";
 
-    /** The umask still applies. A group may read, for backups. */
+    /** The umask still applies. The group has access, for backups. */
     private static final FileAttribute<Set<PosixFilePermission>> NOT_FOR_OTHERS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---"));
 
@@ -94,14 +95,16 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a node's log: locks, recovers, repairs. All that the log holds is on the disk when this returns.
+     * Locks, recovers and repairs a node's log. The whole log is on disk when this method returns.
      *
-     * @param identity whose log it must be, unless it is empty or {@linkplain Recovery#isUnused unused}
+     * @param identity the member that must own the log, unless the log is empty or
+     *     {@linkplain Recovery#isUnused unused}
      * @param maxRecordBytes the largest record that will normally be appended, header included
      * @return the open log; only the calling thread may append to it and close it
-     * @throws NoSpaceException if the disk has no room for what a start needs
-     * @throws StorageException in one line, if the directory can't be made or used, another process uses it, or its log
-     *     is another's, or damaged in a way that other members can't make good; or if native code can't be loaded
+     * @throws NoSpaceException if the disk has too little space for startup
+     * @throws StorageException with a one-line message, if the directory cannot be created or used, another process is
+     *     using it, the log has another owner or has damage that other members cannot repair, or native code cannot be
+     *     loaded
      */
     public static OpenedLog open(
             final Path directory, final NodeIdentity identity, final int maxRecordBytes, final ReserveMode mode) {
@@ -130,19 +133,19 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Recovers the log. Cuts off damage, and tries again, until none is found.
+     * Recovers the log, truncating it at any damage and retrying until no damage remains.
      *
-     * <p>A copy that was made while the node ran can have a gap: an older file as it was a while before a newer one. It
-     * ends where the gap begins, and is a copy like any other, not a log that lost entries to damage. For it lacks what
-     * came after it was made in any case, and a member with a copy is blank because of that. If gaps made it vote for
-     * nobody, copies of all members, put back on all of them, would elect nobody.
+     * <p>A copy taken while the node was running can have a gap, because an older file was copied some time before a
+     * newer one. Such a log ends at the gap and is treated as an ordinary copy, not as a log that lost entries to
+     * damage. A copy lacks later entries anyway, which is why its member is blank. If a gap stopped the member from
+     * voting, a cluster whose members were all restored from copies could not elect a leader.
      */
     RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair) {
         final Path verify = directory.resolve(VERIFY_NAME);
         final boolean isToBeVerified = Files.exists(verify);
         final int filesRead = isToBeVerified || repair.isUnderWay() ? Integer.MAX_VALUE : FILES_READ;
-        // Nobody else remembers what a cluster of one has promised, so its copy is believed.
-        final boolean isForgetful =
+        // No other member remembers what a single-member cluster has promised, so its copy is trusted.
+        final boolean isUntrustedCopy =
                 origin == Origin.COPY && identity.membership().size() > 1;
         long cutAt = Long.MAX_VALUE;
         while (true) {
@@ -160,10 +163,10 @@ public final class LogDirectory implements AutoCloseable {
                     return origin.isRestored() && identity.membership().size() > 1 ? recovered.asCopy() : recovered;
                 }
                 if (!recovered.needsRepair()) {
-                    return isForgetful ? recovered.asCopy() : recovered.withLostEntries();
+                    return isUntrustedCopy ? recovered.asCopy() : recovered.withLostEntries();
                 }
-                // This looks like a torn tail. But an earlier start, cut short by a crash, may have set aside the
-                // evidence of damage.
+                // This looks like a torn tail, but an earlier startup that crashed may have set aside the evidence of
+                // damage.
                 repair.cutOff(recovered.keptEnd());
             } catch (final DamagedLogException e) {
                 if (!canBeMadeGood(e, identity, origin) || e.position() >= cutAt) {
@@ -172,7 +175,7 @@ public final class LogDirectory implements AutoCloseable {
                 cutAt = e.position();
                 repair.cutOff(e);
             } catch (final ForeignLogException e) {
-                // A first start with a wrong id or wrong members, which were corrected.
+                // An unused log comes from a first start with a wrong ID or member list that has since been corrected.
                 if (repair.isUnderWay() || !Recovery.isUnused(files)) {
                     throw e;
                 }
@@ -182,9 +185,10 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether the other members can safely replace the damaged entries. They must be a majority by themselves; or this
-     * is a copy, which leaves to them what it says anyway. This member must still have its first entry, which says that
-     * there was a cluster: one that remembers nothing might found a new cluster with others that lost their logs.
+     * Whether the other members can safely replace the damaged entries. They must form a majority by themselves, unless
+     * this directory is a copy, which defers to them anyway. This member must also still have its first entry, which
+     * proves that a cluster existed. A member that remembers nothing might bootstrap a new cluster with other members
+     * that lost their logs.
      */
     static boolean canBeMadeGood(final DamagedLogException damage, final NodeIdentity identity, final Origin origin) {
         return damage.position() != RecordStream.NONE
@@ -194,10 +198,10 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the next start read the whole log. Any thread.
+     * Makes the next startup read the whole log. Any thread.
      *
-     * @param why for a person
-     * @return what the next start does, or what a person must do, in words
+     * @param why the reason, for the operator
+     * @return a message that says what the next startup will do, or what the operator must do
      */
     String verifyAtNextStart(final String why) {
         final Path path = directory.resolve(VERIFY_NAME);
@@ -205,8 +209,8 @@ public final class LogDirectory implements AutoCloseable {
             Files.writeString(path, why + "\n");
             return "the next start reads the whole log";
         } catch (final IOException e) {
-            return "put an empty file " + path
-                    + " there, so that the next start reads the whole log (it can't be made: " + IoErrors.of(e) + ")";
+            return "create an empty file " + path
+                    + " so that the next start reads the whole log (the node can't create it: " + IoErrors.of(e) + ")";
         }
     }
 
@@ -231,7 +235,7 @@ public final class LogDirectory implements AutoCloseable {
             }
             final String why = Files.exists(lock)
                     ? "cannot be opened: " + IoErrors.of(e)
-                    : "cannot be made: " + IoErrors.ofMaking(lock, SETTING, e);
+                    : "cannot be created: " + IoErrors.ofMaking(lock, SETTING, e);
             throw new StorageException(lock + ": " + why, e);
         } catch (final StorageException e) {
             CloseHelper.quietClose(channel);
@@ -250,19 +254,19 @@ public final class LogDirectory implements AutoCloseable {
             if (!Files.isDirectory(directory)) {
                 throw unusable(
                         directory,
-                        Files.exists(directory) ? "is a file, not a directory; " : "is a link to what does not exist; ",
+                        Files.exists(directory) ? "is a file, not a directory; " : "is a broken symbolic link; ",
                         e);
             }
         } catch (final IOException e) {
             throw new StorageException(
-                    "data directory " + directory + ": cannot be made: " + IoErrors.ofMaking(directory, SETTING, e), e);
+                    "data directory " + directory + ": cannot be created: " + IoErrors.ofMaking(directory, SETTING, e), e);
         }
         if (!Files.isWritable(directory) || !Files.isExecutable(directory)) {
             throw unusable(
                     directory,
                     isReadOnly(directory)
-                            ? "is on a read-only file system; mount it for writing, or "
-                            : "is not writable for this user; allow it, or ",
+                            ? "is on a read-only file system; mount it read-write, or "
+                            : "is not writable for this user; grant write access, or ",
                     null);
         }
     }
@@ -288,8 +292,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Deletes what a killed process may have left. Chronicle's table file may hold locks of processes that are gone,
-     * and nothing that Chronicle would not find by itself. The other files were unfinished when a process died.
+     * Deletes files that a killed process may have left. Chronicle's table file may hold locks of dead processes, and
+     * holds nothing that Chronicle cannot rebuild. The other files were unfinished when the process died.
      */
     private void deleteLeftovers() {
         final List<Path> leftovers;
@@ -303,7 +307,7 @@ public final class LogDirectory implements AutoCloseable {
 
     private static boolean isLeftover(final Path path) {
         final String name = path.getFileName().toString();
-        // The last is a native library, which is unpacked here, loaded and deleted.
+        // The last pattern matches the native library, which is extracted here, loaded and deleted.
         return name.equals("metadata.cq4t")
                 || name.equals(CopyDetector.UNFINISHED_NAME)
                 || name.endsWith(FileCycle.DISCARDED)
@@ -311,7 +315,7 @@ public final class LogDirectory implements AutoCloseable {
                 || name.startsWith("jffi") && name.endsWith(".so");
     }
 
-    /** What this directory was when it was locked. */
+    /** The directory's origin at the time it was locked. */
     Origin origin() {
         return origin;
     }
@@ -326,11 +330,11 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Removes what lies behind the log's end and before its begin, and opens the stream for appending.
+     * Removes the data after the log's end and before its start, and opens the stream for appending.
      *
-     * @param oldestFile the file with which the log begins; any number if it is to be empty
-     * @param endPosition behind the last record to keep; {@link RecordStream#NONE} to keep nothing
-     * @param flushedBefore position before which all is known to be on the disk
+     * @param oldestFile the log's first file; ignored if nothing is kept
+     * @param endPosition the position after the last record to keep, or {@link RecordStream#NONE} to keep nothing
+     * @param flushedBefore position before which everything is known to be on disk
      */
     public ChronicleRecordStream openAt(
             final int oldestFile,
@@ -346,29 +350,29 @@ public final class LogDirectory implements AutoCloseable {
         if (!isNew) {
             prepareForAppending(path(current), end);
             forceFrom(RecordStream.file(flushedBefore), numbers);
-            numbers = removeBefore(oldestFile, numbers); // By what has just been forced, they may go.
+            numbers = removeBefore(oldestFile, numbers); // The records just flushed allow this deletion.
         } else {
-            delete(directory.resolve(FlushMarker.NAME)); // the note of a log that is gone
+            delete(directory.resolve(FlushMarker.NAME)); // the marker of a log that no longer exists
         }
         FileForce.forceDirectory(directory);
 
         final LogSpace space =
                 new LogSpace(directory, reserve, maxRecordBytes, isNew ? current : numbers[0], closedBytes(numbers));
         space.reserveFirst(current, isNew, isNew ? StoreFormat.FIRST_DOCUMENT : end);
-        final FlushMarker flushedNote = new FlushMarker(directory, isNew ? 0 : kept, System::nanoTime);
+        final FlushMarker flushMarker = new FlushMarker(directory, isNew ? 0 : kept, System::nanoTime);
         DirectoryWatch watch = null;
         try {
             watch = new DirectoryWatch(directory, lockKey);
-            return new ChronicleRecordStream(directory, space, flushedNote, watch, current, end);
+            return new ChronicleRecordStream(directory, space, flushMarker, watch, current, end);
         } catch (final Throwable t) {
-            CloseHelper.quietCloseAll(flushedNote, watch);
+            CloseHelper.quietCloseAll(flushMarker, watch);
             throw t;
         }
     }
 
     /**
-     * Removes what lies behind a position. Returns the log's new end: if nothing is left in the file to be cut, this is
-     * the end of the file before.
+     * Removes everything after a position and returns the log's new end. If no record remains in the position's file,
+     * that is the end of the previous file.
      */
     private long removeBehind(final long endPosition) {
         final int[] numbers = files.numbers();
@@ -386,7 +390,7 @@ public final class LogDirectory implements AutoCloseable {
         return RecordStream.NONE;
     }
 
-    /** Deletes the files before one, the oldest first, and returns the numbers of the others. */
+    /** Deletes the files before {@code oldestFile}, oldest first, and returns the numbers of the remaining files. */
     private int[] removeBefore(final int oldestFile, final int[] numbers) {
         int removed = 0;
         while (numbers[removed] < oldestFile) {
@@ -395,7 +399,7 @@ public final class LogDirectory implements AutoCloseable {
         return Arrays.copyOfRange(numbers, removed, numbers.length);
     }
 
-    /** Where a whole file's records end. */
+    /** Returns the end offset of an intact file's records. */
     private long end(final int file) {
         try (StoredFiles.Scan scan = files.scan(file)) {
             long end = StoreFormat.FIRST_DOCUMENT;
@@ -408,25 +412,25 @@ public final class LogDirectory implements AutoCloseable {
 
     private static void prepareForAppending(final Path path, final long end) {
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
-            // Also removes an end mark, which is there if the process died before it began the next file.
+            // Also removes the end mark, which is present if the process died before it started the next file.
             channel.truncate(end);
             final ByteBuffer header = StoreFormat.storeHeader();
             while (header.hasRemaining()) {
                 channel.write(header, header.position());
             }
-            // An aligned end may lie behind the last byte kept.
+            // The aligned end may lie beyond the last byte kept.
             if (channel.size() < end) {
                 channel.write(ByteBuffer.allocate((int) (end - channel.size())), channel.size());
             }
             channel.force(true);
         } catch (final IOException e) {
-            throw new StorageException(path + ": cannot be made ready for appending: " + IoErrors.of(e), e);
+            throw new StorageException(path + ": cannot be prepared for appending: " + IoErrors.of(e), e);
         }
     }
 
     /**
-     * Forces the files that recovery has read. Their records may have been in the page cache only, and count as flushed
-     * from now on.
+     * Flushes the files that recovery has read. Their records may have been only in the page cache, and count as
+     * flushed from now on.
      */
     private void forceFrom(final int firstFile, final int[] numbers) {
         try (FileForce force = new FileForce(directory)) {
@@ -438,7 +442,7 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /** Bytes that each file takes, but for the newest. */
+    /** Returns the sizes of all files except the newest. */
     private long[] closedBytes(final int[] numbers) {
         final long[] bytes = new long[Math.max(0, numbers.length - 1)];
         try {
@@ -468,7 +472,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     static StorageException isInUse(final Path directory) {
-        return new StorageException("data directory " + directory + ": another process uses it (it holds "
+        return new StorageException("data directory " + directory + ": another process is using it (and has locked "
                 + directory.resolve(StoreLayout.LOCK_NAME) + ")");
     }
 
@@ -476,7 +480,7 @@ public final class LogDirectory implements AutoCloseable {
         return new StorageException(
                 "data directory " + directory + ": its file system (" + IoErrors.fileSystem(directory)
                         + ") can't lock a file (" + IoErrors.of(e)
-                        + "), so that two nodes might write to one log; choose another " + SETTING,
+                        + "), so two nodes could write to the same log; choose another " + SETTING,
                 e);
     }
 

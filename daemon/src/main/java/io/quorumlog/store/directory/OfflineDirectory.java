@@ -14,9 +14,9 @@ import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
 
 /**
- * A data directory, opened for reading while no node runs on it. Nothing in it is made, written or deleted, so it may
- * be on a read-only medium. The lock is shared with other readers, and keeps nodes out. A directory without a lock file
- * is a copy, on which no node has run.
+ * A data directory opened for reading while no node is using it. Nothing is created, written or deleted, so the
+ * directory may be on a read-only medium. The lock is shared with other readers and excludes nodes. A directory without
+ * a lock file is a copy on which no node has run.
  */
 public final class OfflineDirectory implements AutoCloseable {
     private final Path directory;
@@ -31,7 +31,7 @@ public final class OfflineDirectory implements AutoCloseable {
         files = new ChronicleFiles(directory, origin);
     }
 
-    /** @throws StorageException in one line, if there is no data directory, it can't be read, or a node runs on it */
+    /** @throws StorageException with a one-line message, if the directory is missing, unreadable or in use by a node */
     public static OfflineDirectory open(final Path directory) {
         if (!Files.isDirectory(directory)) {
             throw new StorageException("data directory " + directory
@@ -48,7 +48,7 @@ public final class OfflineDirectory implements AutoCloseable {
         try {
             if (locked.files.numbers().length == 0) {
                 throw new StorageException(
-                        "data directory " + directory + ": holds no log; a node that starts there is blank");
+                        "data directory " + directory + ": holds no log; a node started on it would be a blank member");
             }
         } catch (final StorageException e) {
             locked.close();
@@ -93,9 +93,9 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     /**
-     * Directory of a repair that was cut short; null if there is none. A start has set damaged files aside there, and
-     * the log does not say so yet. The log may look whole, because it may have been cut already, but the next start
-     * goes on with the repair.
+     * Returns the directory of an interrupted repair, or null. A startup has moved damaged files there, and the log
+     * does not record that yet. The log may look intact because it was already truncated, but the next startup resumes
+     * the repair.
      */
     public Path repairUnderWay() {
         return DamageRepair.underWay(directory);

@@ -10,8 +10,8 @@ import io.quorumlog.store.os.NoSpaceException;
 import java.nio.file.Path;
 
 /**
- * A data directory that is open for appending: the stream, and what a {@link FlushThread} needs. Only the thread that
- * opened it uses the stream. The same thread closes this, after the flush thread has been stopped.
+ * A data directory that is open for appending: the stream, and the state that a {@link FlushThread} needs. Only the
+ * thread that opened the log may use the stream. That thread also closes the log, after stopping the flush thread.
  */
 public final class OpenedLog implements AutoCloseable {
     private final LogDirectory directory;
@@ -31,11 +31,11 @@ public final class OpenedLog implements AutoCloseable {
     }
 
     /**
-     * Ends the start: forces what the log has written so far. That says whether records were cut off because of damage,
-     * or the directory is a copy. Only then does this take away what an interrupted start would know it by. Must be
-     * called before the member says anything.
+     * Completes startup. First flushes the records written so far, which note whether the log was truncated because of
+     * damage or is a copy. Only then removes the evidence that a restart after a crash would need. Must be called
+     * before the member sends any message.
      *
-     * @return what was damaged, and where it is now, in one line; null if nothing was
+     * @return a one-line description of the damage and where the damaged files are now, or null if there was none
      */
     public String finishStart() {
         stream.write();
@@ -48,7 +48,7 @@ public final class OpenedLog implements AutoCloseable {
         return repaired;
     }
 
-    /** What the directory was when this start found it. */
+    /** The directory's origin as found at startup. */
     public Origin origin() {
         return directory.origin();
     }
@@ -58,20 +58,19 @@ public final class OpenedLog implements AutoCloseable {
     }
 
     /**
-     * Writes down that something is wrong with the log, so that the next start reads all of it. Any thread.
+     * Records that the log has a problem, so that the next startup reads all of it. Any thread.
      *
-     * @return what is wrong, and what the next start does, in one line
+     * @return a one-line description of the problem and of what the next startup will do
      */
-    public String verifyAtNextStart(final StorageException wrong) {
-        return wrong.getMessage() + "; " + directory.verifyAtNextStart(wrong.getMessage());
+    public String verifyAtNextStart(final StorageException problem) {
+        return problem.getMessage() + "; " + directory.verifyAtNextStart(problem.getMessage());
     }
 
-    /** The result of recovery, for one log to continue. All records that were kept are on the disk. */
+    /** The result of recovery, from which exactly one log may continue. All retained records are on disk. */
     public RecoveredLog recovered() {
         return recovered;
     }
 
-    /** Where records are appended and read. */
     public RecordStream stream() {
         return stream;
     }
@@ -94,7 +93,7 @@ public final class OpenedLog implements AutoCloseable {
         return directory.path();
     }
 
-    /** Closes the files, gives back the space that was reserved ahead, and releases the directory. Flushes nothing. */
+    /** Closes the files, releases the preallocated space and unlocks the directory. Does not flush. */
     @Override
     public void close() {
         try (directory) {

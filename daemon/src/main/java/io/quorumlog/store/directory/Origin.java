@@ -2,23 +2,26 @@ package io.quorumlog.store.directory;
 
 import io.quorumlog.codec.record.Level;
 
-/** Whether a data directory is the very one that the member wrote, or a copy of it. Its {@link CopyDetector} tells. */
+/** Whether a data directory is the original that the member wrote, or a copy. Determined by {@link CopyDetector}. */
 public enum Origin {
-    /** It is where it was born; or it is new. */
+    /** The directory is the original, or is new. */
     ITS_OWN,
 
-    /** It was copied here. What the member has promised since is not in it. */
+    /** The directory is a copy, and lacks the promises that the member has made since it was taken. */
     COPY,
 
-    /** Its log files do not match its note: they were restored without it, or have lost their end to damage. */
+    /** The log files do not match the BIRTH file: they were restored without it, or lost their end to damage. */
     MIXED,
-    /** It has no note: a version wrote it that made none. It is believed. */
+    /** The directory was written by a version that creates no BIRTH file. It is trusted. */
     NOT_NOTED,
 
-    /** Neither the file system nor Java tells when a file was born. The directory is believed. */
+    /** The file system or Java does not provide file creation times. The directory is trusted. */
     BIRTH_UNKNOWN;
 
-    /** The origin of a log at this level. Every release that writes level 2 writes a note, so a restore has skipped it. */
+    /**
+     * Returns the origin of a log at this feature level. Every release that writes level 2 also writes a BIRTH file, so
+     * a missing file means that a restore skipped it.
+     */
     public Origin forLevel(final int level) {
         return this == NOT_NOTED && level > Level.FIRST ? MIXED : this;
     }

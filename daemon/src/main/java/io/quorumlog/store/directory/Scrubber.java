@@ -12,16 +12,16 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 
 /**
- * Verifies, while the node runs, the closed files that its start did not read: once, every byte, like a start that
- * reads everything. A thread of its own reads a little and then rests three times as long. So it takes at most a
- * quarter of a processor, and of the disk. Damaged entries are never served meanwhile, because every read compares the
- * checksum.
+ * Verifies in the background the closed files that startup did not read. It checks every byte once, like a startup that
+ * reads the whole log. Its thread reads a small portion and then pauses three times as long, so it uses at most a
+ * quarter of a CPU and of the disk's time. Damaged entries are never served in the meantime, because every read
+ * verifies the checksum.
  *
- * <p>Files that are deleted meanwhile are none of its business. It goes on with the oldest one that is left, which says
- * what was before it.
+ * <p>Files that are deleted during the scrub are skipped. The scrub continues with the oldest remaining file, which
+ * records the state that precedes it.
  */
 public final class Scrubber implements AutoCloseable {
-    /** Bytes read between two rests, which takes some 0.5 ms. */
+    /** Bytes read between two pauses, which takes about 0.5 ms. */
     private static final int PORTION_BYTES = StoreLayout.MIB;
 
     private static final int RESTS = 3;
@@ -44,26 +44,24 @@ public final class Scrubber implements AutoCloseable {
     private long portionBytes;
     private long workedFromNs;
 
-    /**
-     * Is told how the scrub ended: once, on the scrub's thread. A scrub that is closed before its end tells nothing.
-     */
+    /** Receives the result once, on the scrubber's thread. A scrub that is closed early reports nothing. */
     public interface Listener {
-        /** All of the files are as they were written. */
+        /** All files are intact. */
         void onSound(int files, long bytes, long elapsedNs);
 
         /**
          * A file is damaged.
          *
-         * @param canBeMadeGood whether a start that reads everything gets the damaged entries from the leader; else it
-         *     refuses the log
+         * @param isRepairable true if a startup that reads the whole log will fetch the damaged entries from the
+         *     leader, false if it will reject the log
          */
-        void onDamage(DamagedLogException damage, boolean canBeMadeGood);
+        void onDamage(DamagedLogException damage, boolean isRepairable);
 
-        /** The files can't be read, or not now. */
+        /** The files cannot be read, at least for now. */
         void onGivenUp(String why);
     }
 
-    /** Makes a scrub of the files that the start of {@code opened} has not read, if there are any. */
+    /** Creates a scrubber for the files, if any, that were not read when the log was opened. */
     public Scrubber(final OpenedLog opened, final NodeIdentity identity, final Listener listener) {
         this(
                 new ChronicleFiles(opened.directory()),
@@ -75,8 +73,8 @@ public final class Scrubber implements AutoCloseable {
     }
 
     /**
-     * @param oldestFile tells which file is the oldest that is not to be deleted
-     * @param lastFile the last one to verify
+     * @param oldestFile supplies the number of the oldest retained file
+     * @param lastFile the last file to verify
      */
     Scrubber(
             final StoredFiles files,
@@ -94,21 +92,21 @@ public final class Scrubber implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Begins, if there is anything to verify. */
+    /** Starts the scrub if there is anything to verify. */
     public void start() {
         if (lastFile >= oldestFile.getAsInt()) {
             thread.start();
         }
     }
 
-    /** Ends the scrub where it is. Waits for its thread, but not for long if the disk hangs. */
+    /** Aborts the scrub. Waits for its thread for a limited time, because the disk may hang. */
     @Override
     public void close() {
         isStopping = true;
         LockSupport.unpark(thread);
         try {
             thread.join(closeLimitMs);
-        } catch (final InterruptedException nobodyInterrupts) {
+        } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
@@ -129,13 +127,13 @@ public final class Scrubber implements AutoCloseable {
             listener.onGivenUp(e.getMessage());
             return;
         } catch (final OutOfMemoryError e) {
-            listener.onGivenUp("there is not the memory for it now");
+            listener.onGivenUp("not enough memory is available");
             return;
         }
         listener.onSound(verified, bytes, System.nanoTime() - startedNs);
     }
 
-    /** Returns how many files it has read. */
+    /** Returns the number of files read. */
     private int verify() {
         final PacedFiles paced = new PacedFiles();
         int verified = 0;
@@ -177,7 +175,7 @@ public final class Scrubber implements AutoCloseable {
         workedFromNs = System.nanoTime();
     }
 
-    /** Ends the scrub when the node stops. */
+    /** Aborts the scrub when the node stops. */
     private static final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -186,7 +184,7 @@ public final class Scrubber implements AutoCloseable {
         }
     }
 
-    /** The files, read at a measured pace. */
+    /** A throttled view of the files to verify. */
     private final class PacedFiles implements StoredFiles {
         @Override
         public int[] numbers() {

@@ -3,9 +3,8 @@ package io.quorumlog.store.os;
 import java.nio.file.Path;
 
 /**
- * Tells the kernel what its page cache should hold of a file ({@code posix_fadvise}). This is advice: nothing depends
- * on it, and it never fails, not even if there is no such file or no such function. The file is opened with the first
- * advice. One thread.
+ * Advises the kernel which parts of a file to cache ({@code posix_fadvise}). Nothing depends on the advice, and the
+ * calls never fail, even if the file or the function does not exist. The file is opened on first use. Not thread-safe.
  */
 public final class AdvisedFile implements AutoCloseable {
     private static final int NONE = -1;
@@ -18,15 +17,15 @@ public final class AdvisedFile implements AutoCloseable {
         this.path = path;
     }
 
-    /** Starts to read what is not in the page cache, and does not wait for the data. */
+    /** Starts loading a range into the page cache, without waiting for the data. */
     public void willNeed(final long from, final long length) {
         advise(from, length, LibC.POSIX_FADV_WILLNEED);
     }
 
     /**
-     * Drops pages from the page cache, except those that still have to be written to the disk.
+     * Evicts a range from the page cache, except for dirty pages.
      *
-     * @param length 0 means to the file's end
+     * @param length 0 means up to the end of the file
      */
     public void doNotNeed(final long from, final long length) {
         advise(from, length, LibC.POSIX_FADV_DONTNEED);

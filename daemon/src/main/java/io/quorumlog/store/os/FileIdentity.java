@@ -30,7 +30,7 @@ public final class FileIdentity implements AutoCloseable {
 
     /** @param key the file's {@link #keyOf key} when it was opened */
     public FileIdentity(final Path path, final Object key) throws IOException {
-        // The next start resolves a relative path again, even if the working directory has been moved.
+        // The next startup resolves a relative path again, even if the working directory has been moved.
         this.path = path.toAbsolutePath();
         this.key = key;
         name = LibC.Name.of(this.path);

@@ -13,7 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The disk space of single files: reserves it with fallocate, and gives it back. Any thread; keeps no file open. */
+/** Reserves disk space for individual files with fallocate, and releases it. Thread-safe; keeps no file open. */
 public final class FileSpace {
     public static final int PAGE_BYTES = 4096;
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(65536).asReadOnlyBuffer();
@@ -24,7 +24,7 @@ public final class FileSpace {
         this.directory = directory;
     }
 
-    /** The next multiple of a page. */
+    /** Rounds up to a multiple of the page size. */
     public static long roundUp(final long bytes) {
         return (bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     }
@@ -38,7 +38,7 @@ public final class FileSpace {
     }
 
     /**
-     * Reserves the bytes from {@code from} to {@code to} of a file, which it makes if it is not there.
+     * Reserves the bytes from {@code from} to {@code to} of a file, creating the file if necessary.
      *
      * @throws NoSpaceException if the disk is full
      */
@@ -68,10 +68,9 @@ public final class FileSpace {
     }
 
     /**
-     * Reserves the bytes from {@code from} to {@code to} of a file that is shorter than that, and leaves its length as
-     * it is.
+     * Reserves the bytes from {@code from} to {@code to} beyond the end of a file, without changing its length.
      *
-     * @return whether the file system did
+     * @return whether the file system reserved them
      */
     public boolean allocateBehind(final String name, final long from, final long to) {
         return fallocate(directory.resolve(name), LibC.FALLOC_FL_KEEP_SIZE, from, to);
@@ -88,8 +87,8 @@ public final class FileSpace {
     }
 
     /**
-     * Reserves space by writing zeros, if there is room. The file system may not know fallocate, but what has been
-     * written once can be written again.
+     * Reserves space by writing zeros, if enough is free. This is the fallback for file systems without fallocate: a
+     * range that has been written once can be overwritten.
      */
     private boolean fillIfThereIsRoom(final FileChannel channel, final long from, final long to) throws IOException {
         channel.truncate(from);
@@ -101,8 +100,8 @@ public final class FileSpace {
     }
 
     /**
-     * Writes zeros where something will be stored through a mapping. If the page were not in memory, a kernel that
-     * reads ahead would fetch, or clear, many MiB before the store returns.
+     * Writes zeros to a range that will be written through a mapping. If the page were not in memory, kernel read-ahead
+     * would fetch or clear many MiB before that write completes.
      */
     public void writeZeros(final String name, final long from, final long to) {
         final Path path = directory.resolve(name);
@@ -121,7 +120,7 @@ public final class FileSpace {
         }
     }
 
-    /** Cuts a file to a length. Nothing is ever stored behind that length, not through a mapping either. */
+    /** Truncates a file. Callers never write beyond the new length, not even through a mapping. */
     public void trim(final String name, final long length) {
         final Path path = directory.resolve(name);
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
@@ -129,14 +128,14 @@ public final class FileSpace {
                 channel.truncate(length);
             }
         } catch (final IOException e) {
-            throw new StorageException(path + ": cannot be cut to " + length + " bytes: " + IoErrors.of(e), e);
+            throw new StorageException(path + ": cannot be truncated to " + length + " bytes: " + IoErrors.of(e), e);
         }
     }
 
     /**
-     * Gives a file another name, if it is there.
+     * Renames a file if it exists.
      *
-     * @return its length; 0 if it is not there
+     * @return the file's length, or 0 if it does not exist
      */
     public long rename(final String name, final String newName) {
         final Path path = directory.resolve(name);
@@ -151,7 +150,7 @@ public final class FileSpace {
         }
     }
 
-    /** Deletes a file, if it is there. */
+    /** Deletes a file if it exists. */
     public void delete(final String name) {
         final Path path = directory.resolve(name);
         try {

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * What the log's disk has free. The flush thread looks with each reservation, and once a second: others fill the disk,
- * too. What it saw last is there for any thread.
+ * The free space on the log's disk. The flush thread measures it after each reservation, and once per second because
+ * other processes also use the disk. Any thread can read the latest value.
  */
 public final class FreeSpace {
     public static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
@@ -22,7 +22,7 @@ public final class FreeSpace {
 
     private long lookedNs; // flush thread only
 
-    /** @throws StorageException if the disk tells nothing */
+    /** @throws StorageException if the file system cannot be queried */
     public FreeSpace(final Path directory, final LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         try {
@@ -40,23 +40,23 @@ public final class FreeSpace {
         return diskBytes;
     }
 
-    /** Bytes that were free at the last look. */
+    /** Free bytes at the last measurement. */
     public long bytes() {
         return bytes;
     }
 
-    /** Nanoseconds until the next look. */
+    /** Nanoseconds until the next measurement is due. */
     public long dueInNs() {
         return Math.max(0, SPACING_NS - (nanoTime.getAsLong() - lookedNs));
     }
 
-    /** Looks. On the flush thread. */
+    /** Measures the free space. Flush thread only. */
     public void look() {
         lookedNs = nanoTime.getAsLong();
         try {
             bytes = disk.getUsableSpace();
         } catch (final IOException e) {
-            // The last number stays: nobody may lose entries because a disk does not tell.
+            // Keep the last value: a failed measurement must not cause entries to be deleted.
         }
     }
 }

@@ -8,18 +8,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The reason for a failure, for a message that names the file itself. The JDK's own messages name it again, and some
- * say nothing else.
+ * Describes I/O failures for messages that already name the file. The JDK's messages repeat the file name, and some
+ * contain nothing else.
  */
 public final class IoErrors {
-    /** With so much free, a directory can take another name, whatever the file system. */
+    /** With this much free space, a directory on any file system can take another entry. */
     private static final long ROOM_FOR_A_NAME_BYTES = 1 << 20;
 
     private IoErrors() {}
 
     /**
-     * The reason in the innermost cause, which is what the system said. A library's own exception tells only what it
-     * was doing.
+     * Describes the root cause, which holds the operating system's error. A library's own exception says only what the
+     * library was doing.
      */
     public static String beneath(final Throwable thrown) {
         Throwable cause = thrown;
@@ -30,27 +30,27 @@ public final class IoErrors {
     }
 
     /**
-     * Why a file or directory can't be made, and what to do. The system's message doesn't say which of the directories
-     * above it is meant, nor whether a file is missing or can't be there at all.
+     * Explains why a file or directory cannot be created, and what to do. The operating system's message says neither
+     * which parent directory is at fault, nor whether a file is missing or cannot exist there at all.
      *
-     * @param setting the setting that names the path
+     * @param setting the setting that specifies the path
      */
     public static String ofMaking(final Path path, final String setting, final IOException e) {
-        final Path above = path.toAbsolutePath().getParent();
+        final Path parent = path.toAbsolutePath().getParent();
         final String choose = "choose another " + setting;
-        if (e instanceof NoSuchFileException && above != null) {
-            return Files.isDirectory(above)
-                    ? "the file system of " + above + " takes no new files; " + choose
-                    : "the directory above it does not exist; make that first, or " + choose;
+        if (e instanceof NoSuchFileException && parent != null) {
+            return Files.isDirectory(parent)
+                    ? "the file system of " + parent + " does not allow new files; " + choose
+                    : "its parent directory does not exist; create it first, or " + choose;
         }
-        final Path file = fileAmong(above);
+        final Path file = fileAmong(parent);
         if (file != null) {
             return file + " is a file, not a directory; " + choose;
         }
-        return of(e) + (e instanceof AccessDeniedException ? "; allow it to this user, or " : "; ") + choose;
+        return of(e) + (e instanceof AccessDeniedException ? "; grant this user access, or " : "; ") + choose;
     }
 
-    /** The nearest existing path among this one and those above it, if that is no directory; else null. */
+    /** Returns the nearest existing path among this path and its ancestors if that is not a directory, else null. */
     private static Path fileAmong(final Path path) {
         Path existing = path;
         while (existing != null && !Files.exists(existing)) {
@@ -59,7 +59,7 @@ public final class IoErrors {
         return existing == null || Files.isDirectory(existing) ? null : existing;
     }
 
-    /** The reason alone. */
+    /** Returns the reason without the file name. */
     public static String of(final IOException e) {
         if (e instanceof AccessDeniedException) {
             return "permission denied";
@@ -73,13 +73,13 @@ public final class IoErrors {
                 : reason;
     }
 
-    /** Whether the disk is used up, or what this user may have of it. */
+    /** Whether the disk is full or the user's quota is exhausted. */
     static boolean isWantOfRoom(final IOException e) {
         final String reason = said(e);
         return reason.equals(LibC.errorText(LibC.ENOSPC)) || reason.equals(LibC.errorText(LibC.EDQUOT));
     }
 
-    /** Whether the file system says that it does no such thing, ever. */
+    /** Whether the file system does not support the operation. */
     public static boolean isNotOffered(final IOException e) {
         final String reason = said(e);
         return reason.equals(LibC.errorText(LibC.EINVAL))
@@ -88,12 +88,12 @@ public final class IoErrors {
                 || reason.equals(LibC.errorText(LibC.EBADF));
     }
 
-    /** The kind of file system that a directory is on, such as {@code cifs}. */
+    /** Returns the type of a directory's file system, such as {@code cifs}. */
     public static String fileSystem(final Path directory) {
         try {
             return Files.getFileStore(directory).type();
         } catch (final IOException notKnown) {
-            return "of unknown kind";
+            return "unknown type";
         }
     }
 
@@ -102,7 +102,7 @@ public final class IoErrors {
         return String.valueOf(reason == null ? e.getMessage() : reason);
     }
 
-    /** The system says the same whether a new file finds no bytes or no inode. */
+    /** Distinguishes a lack of inodes from a lack of bytes. The operating system reports both as ENOSPC. */
     private static String ofNoPlaceFor(final Path file, final String reason) {
         Path existing = file.toAbsolutePath();
         while (!Files.exists(existing)) {

@@ -13,9 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * System calls for files and memory that Java does not offer, under the system's own names (Linux man-pages, sections 2
- * and 3). They go through jffi. Chronicle's own way to them, which {@link ChronicleFlags} turns off, also generates
- * classes first, which takes an eighth of a start's processor time. Only {@link #open} leaves garbage. Any thread.
+ * File and memory system calls that Java does not offer, under their usual names (Linux man pages, sections 2 and 3).
+ * They are called through jffi. Chronicle's own binding, which {@code ChronicleFlags} disables, generates classes
+ * first, which takes an eighth of the startup CPU time. Only {@link #open} produces garbage. Thread-safe.
  */
 public final class LibC {
 
@@ -35,7 +35,7 @@ public final class LibC {
     static final int EOPNOTSUPP = 95;
     static final int EDQUOT = 122;
 
-    /** Why the functions can't be called, or null. */
+    /** The error that prevented the functions from loading, or null. */
     private static final LinkageError FAILURE = load();
 
     private LibC() {}
@@ -50,32 +50,32 @@ public final class LibC {
     }
 
     /**
-     * Whether the functions can be called. For that, jffi unpacks a native library, which must be in a place where it
-     * may be run.
+     * Whether the functions can be called. This requires jffi to extract its native library to a directory that allows
+     * execution.
      */
     static boolean isThere() {
         return FAILURE == null;
     }
 
-    /** @throws StorageException in one line, if the functions can't be called */
+    /** @throws StorageException with a one-line message, if the functions cannot be called */
     public static void require() {
         if (FAILURE != null) {
-            final String place = System.getProperty("jffi.extract.dir", System.getProperty("java.io.tmpdir"));
+            final String directory = System.getProperty("jffi.extract.dir", System.getProperty("java.io.tmpdir"));
             throw new StorageException(
-                    "native code can't be loaded from " + place + " (" + reason(place)
-                            + "); if nothing may be run from there, name"
-                            + " another directory, by the Java option -Djffi.extract.dir=DIRECTORY",
+                    "native code can't be loaded from " + directory + " (" + reason(directory)
+                            + "); if that directory does not allow execution, choose"
+                            + " another with the Java option -Djffi.extract.dir=DIRECTORY",
                     FAILURE);
         }
     }
 
     /**
-     * Why there can be no new file in that place; else the innermost cause, without jffi's advice about temporary
-     * directories, which may stand in the lines before it.
+     * Returns why no file can be created in the directory, or else the root cause's last line. Earlier lines may hold
+     * jffi's advice about temporary directories.
      */
-    private static String reason(final String place) {
+    private static String reason(final String directory) {
         try {
-            Files.delete(Files.createTempFile(Path.of(place), "jffi", ".so"));
+            Files.delete(Files.createTempFile(Path.of(directory), "jffi", ".so"));
         } catch (final IOException e) {
             return IoErrors.of(e);
         }
@@ -87,7 +87,7 @@ public final class LibC {
         return message.substring(message.lastIndexOf('\n') + 1);
     }
 
-    /** What the system says of an error, in its language, as it stands in Java's exceptions. */
+    /** Returns the operating system's localized text for an error number, as it appears in Java's exceptions. */
     static String errorText(final int error) {
         return FAILURE == null ? Functions.errorText(error) : error == ENOSPC ? "No space left on device" : "";
     }
@@ -99,7 +99,7 @@ public final class LibC {
         }
     }
 
-    /** A path as the system's functions take it, for as long as it is open. */
+    /** A path as a native string, valid until it is closed. */
     static final class Name implements AutoCloseable {
         private final long address;
 
@@ -138,15 +138,15 @@ public final class LibC {
         Functions.CLOSE.call(descriptor);
     }
 
-    /** Returns 0, or -1 if it fails or the system has no such function. */
+    /** Returns 0 on success, or -1 if the call fails or the system lacks the function. */
     static int fallocate(final int descriptor, final int mode, final long offset, final long length) {
         return Functions.FALLOCATE.call(descriptor, mode, offset, length);
     }
 
     /**
-     * Advice; does nothing where the system has no such function.
+     * Does nothing if the system lacks the function.
      *
-     * @param length 0 means to the file's end
+     * @param length 0 means up to the end of the file
      */
     static void posixFadvise(final int descriptor, final long offset, final long length, final int advice) {
         Functions.POSIX_FADVISE.call(descriptor, offset, length, advice);
@@ -156,7 +156,7 @@ public final class LibC {
         Functions.MADVISE.call(address, length, advice);
     }
 
-    /** A class of its own, so that {@link LibC} can say why it can't be loaded. */
+    /** A separate class, so that {@link LibC} can report why loading failed. */
     private static final class Functions {
         static final Charset FILE_NAMES = Charset.forName(System.getProperty("sun.jnu.encoding"));
         static final Function OPEN = new Function("open", Type.POINTER, Type.SINT);
@@ -183,12 +183,12 @@ public final class LibC {
         }
     }
 
-    /** One function, which the system may not have. All functions return an int. */
+    /** A native function that returns an int. The system may lack the function. */
     private static final class Function {
         static final int FAILED = -1;
 
         private final Invoker invoker = Invoker.getInstance();
-        private final long address; // 0 if there is none of this name
+        private final long address; // 0 if the system lacks the function
         private final CallContext signature;
 
         Function(final String name, final Type... arguments) {

@@ -7,8 +7,8 @@ public final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * Makes jffi unpack its library in the data directory, unless the operator has chosen another place. A node writes
-     * nowhere else: a temporary directory may forbid execution, and a home directory may not exist.
+     * Makes jffi extract its library to the data directory, unless the operator has chosen another location. A node
+     * writes nowhere else, because a temporary directory may forbid execution and a home directory may not exist.
      */
     public static void extractTo(final Path directory) {
         if (System.getProperty("jffi.extract.dir") == null) {

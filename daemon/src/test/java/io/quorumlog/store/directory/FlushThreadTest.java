@@ -116,8 +116,8 @@ class FlushThreadTest {
         assertEquals(0, flusher.durableSeq());
         assertEquals(
                 "data directory " + fixture.directory
-                        + ": its file LOCK is gone (no such file), as if it had been moved,"
-                        + " deleted or unmounted; this node acknowledges nothing more",
+                        + ": its file LOCK is gone (no such file) and may have been moved,"
+                        + " deleted or unmounted; this node has stopped acknowledging entries",
                 failures.get(0).getMessage());
     }
 

@@ -52,7 +52,7 @@ class LogDirectoryTest {
         try (StoreFixture fixture = new StoreFixture(data).open()) {
             fixture.append(1, 1);
 
-            assertTrue(refusal(data).contains("another process uses it"));
+            assertTrue(refusal(data).contains("another process is using it"));
         }
         LogDirectory.lock(data).close();
     }
@@ -64,15 +64,15 @@ class LogDirectoryTest {
         assertRefused(file, "is a file, not a directory; choose another data-dir");
         assertRefused(
                 directory.resolve("none/data"),
-                "cannot be made: the directory above it does not exist; make that first, or choose another data-dir");
+                "cannot be created: its parent directory does not exist; create it first, or choose another data-dir");
         assertRefused(
                 file.resolve("above/data"),
-                "cannot be made: " + file + " is a file, not a directory; choose another data-dir");
+                "cannot be created: " + file + " is a file, not a directory; choose another data-dir");
         assertRefused(
-                directory.resolve("x".repeat(300)), "cannot be made: File name too long; choose another data-dir");
+                directory.resolve("x".repeat(300)), "cannot be created: File name too long; choose another data-dir");
         assertRefused(
                 Files.createSymbolicLink(directory.resolve("link"), directory.resolve("gone")),
-                "is a link to what does not exist; choose another data-dir");
+                "is a broken symbolic link; choose another data-dir");
     }
 
     /** Also for root, who may write everywhere: the system says that there is no such file. */
@@ -82,10 +82,10 @@ class LogDirectoryTest {
 
         assertRefused(
                 Path.of("/proc/foo"),
-                "cannot be made: the file system of /proc takes no new files; choose another data-dir");
+                "cannot be created: the file system of /proc does not allow new files; choose another data-dir");
         if (Files.isWritable(Path.of("/proc"))) {
             assertEquals(
-                    "/proc/LOCK: cannot be made: the file system of /proc takes no new files;"
+                    "/proc/LOCK: cannot be created: the file system of /proc does not allow new files;"
                             + " choose another data-dir",
                     refusal(Path.of("/proc")));
         }
@@ -269,7 +269,7 @@ class LogDirectoryTest {
         locked.close();
 
         assertEquals(
-                "data directory " + directory + ": " + name + " is no file of this log, and must not lie among them",
+                "data directory " + directory + ": " + name + " is not a file of this log; move it out of the directory",
                 message);
         assertArrayEquals(new byte[] {1, 2, 3}, Files.readAllBytes(stray));
     }

@@ -37,7 +37,7 @@ final class OfflineDirectoryTest {
         try (StoreFixture running = new StoreFixture(directory).open()) {
             running.append(1, 10);
 
-            assertRefused("another process uses it (it holds " + directory.resolve("LOCK") + ")");
+            assertRefused("another process is using it (and has locked " + directory.resolve("LOCK") + ")");
         }
         OfflineDirectory.open(directory).close();
     }
@@ -72,7 +72,7 @@ final class OfflineDirectoryTest {
 
     @Test
     void whatHoldsNoLogIsRefused() throws IOException {
-        assertRefused("holds no log; a node that starts there is blank");
+        assertRefused("holds no log; a node started on it would be a blank member");
         assertEquals(List.of(), list());
         directory = directory.resolve("none");
         assertRefused("does not exist");
@@ -87,7 +87,7 @@ final class OfflineDirectoryTest {
         }
         Files.createFile(directory.resolve("19701301-000000R.cq4"));
 
-        assertRefused("19701301-000000R.cq4 is no file of this log, and must not lie among them");
-        assertRefused("19701301-000000R.cq4 is no file of this log, and must not lie among them"); // the lock is free
+        assertRefused("19701301-000000R.cq4 is not a file of this log; move it out of the directory");
+        assertRefused("19701301-000000R.cq4 is not a file of this log; move it out of the directory"); // the lock is free
     }
 }

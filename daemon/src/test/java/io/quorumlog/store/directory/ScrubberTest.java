@@ -178,7 +178,7 @@ class ScrubberTest {
 
             final String told = opened.verifyAtNextStart(new StorageException("it rots"));
 
-            assertTrue(told.startsWith("it rots; put an empty file " + directory.resolve("VERIFY")), told);
+            assertTrue(told.startsWith("it rots; create an empty file " + directory.resolve("VERIFY")), told);
         }
     }
 
