@@ -1,6 +1,6 @@
 package io.quorumlog.node;
 
-/** The reason why a node cannot start, in one line. */
+/** A one-line reason why a node cannot start. */
 final class CannotStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

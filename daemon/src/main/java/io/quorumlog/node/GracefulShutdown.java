@@ -58,9 +58,9 @@ final class GracefulShutdown {
     }
 
     private void flush(final FlushThread flushThread, final ReplicaLog log) {
-        log.markIfRoom(); // BIRTH will refer to it.
+        log.markIfRoom(); // The BIRTH file will refer to this marker.
         if (!flushThread.stop(replica.lastRecordSeq(), LAST_FLUSH_NS)) {
-            LOG.warn("stop node={}: the last flush did not end in time", nodeId);
+            LOG.warn("stop node={}: the final flush did not finish in time", nodeId);
         } else {
             log.onFlushed(flushThread.flushedSeq());
             log.lastMark();

@@ -68,21 +68,21 @@ final class Node {
             final UsersWatcher users,
             final TlsSettings tls,
             final String version,
-            final ProcessExit end) {
+            final ProcessExit exit) {
         this.config = config;
 
         this.version = version;
-        this.end = end;
+        this.end = exit;
         metrics = new NodeMetrics(config, tls, version);
         assembly = new NodeAssembly(config, users, tls, version, metrics);
     }
 
-    /** Starts the node on a thread of its own. */
+    /** Starts the node on its own thread. */
     void start() {
         thread.start();
     }
 
-    /** Stops the node and ends the process with status 0; does not return. Must not be called on the event loop thread. */
+    /** Stops the node and exits with status 0; does not return. Must not be called on the event loop thread. */
     void stop() {
         final EventLoop running = requestStop();
         if (running != null) {
@@ -123,7 +123,7 @@ final class Node {
         hasStopped.countDown();
     }
 
-    /** Ends the process because of what was thrown; does not return. */
+    /** Reports a fatal error and exits; does not return. */
     private void fail(final Throwable thrown) {
         if (thrown instanceof DamagedLogException) {
             end.withError(inDirectory(thrown.getMessage()) + "; "
@@ -131,9 +131,9 @@ final class Node {
         } else if (thrown instanceof StorageException) {
             end.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {
-            end.withError(inDirectory("another member contradicts what is here (" + thrown.getMessage()
-                    + "); one of the two has forgotten what it held, as if its disk had been put back to an older state:"
-                    + " keep this directory, and start the member that was put back without data"));
+            end.withError(inDirectory("another member contradicts this data (" + thrown.getMessage()
+                    + "); one of the two has lost state, as if its disk had been rolled back: keep this"
+                    + " directory, and start the member that was rolled back without data"));
         } else if (thrown instanceof CannotStartException) {
             end.withError(thrown.getMessage());
         } else {
@@ -167,7 +167,7 @@ final class Node {
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve);
-                    Scrubber scrub = new Scrubber(
+                    Scrubber scrubber = new Scrubber(
                             opened,
                             identity,
                             new ScrubLogger(
@@ -178,9 +178,10 @@ final class Node {
                 FirstStart.done(config.dataDir());
                 LOG.info(opened.recovered().report().summary());
                 if (!opened.recovered().areIndexesRight()) {
-                    LOG.warn("a closed file's index is not that of its entries: this log is read whole at each start");
+                    LOG.warn("a closed file's index does not match its entries: the whole log is read at"
+                            + " every startup");
                 }
-                scrub.start();
+                scrubber.start();
                 runUntilStopped(opened, identity, events, trace);
             }
         }
@@ -196,16 +197,16 @@ final class Node {
                 LOG.warn(repaired);
             }
             RetentionLogger.onStart(config, log, opened.disk());
-            final String believed =
+            final String originMessage =
                     OriginMessages.of(opened, config.cluster().membership().size());
-            if (believed != null) {
-                LOG.info(believed);
+            if (originMessage != null) {
+                LOG.info(originMessage);
             }
             run(opened, log, events, trace);
         } catch (final Throwable t) {
             // Fail before anything is closed: without memory or disk space, closing would only cause more errors.
-            if (t instanceof DamagedLogException wrong) {
-                end.withError(inDirectory(opened.verifyAtNextStart(wrong)));
+            if (t instanceof DamagedLogException damage) {
+                end.withError(inDirectory(opened.verifyAtNextStart(damage)));
             }
             fail(t);
         }
@@ -230,8 +231,8 @@ final class Node {
     }
 
     /**
-     * Ends the process, because a failed flush is never repeated, and what was not flushed is never acknowledged. After
-     * a full disk there is still time to hand over leadership.
+     * Exits, because a failed flush is never retried and unflushed entries must not be acknowledged. If the cause is a
+     * full disk, the node first shuts down gracefully to transfer leadership.
      */
     private void onFlushFailure(final StorageException failure) {
         if (failure instanceof NoSpaceException full) {

@@ -17,12 +17,12 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Parses the daemon's command line, and prints its help. */
 final class NodeCommandLine {
-    /** How the program is called: from the archive that the build makes, or from a clone. */
+    /** The command name shown in the help, which differs between the archive and a clone. */
     private static final String COMMAND = System.getProperty("java.class.path").endsWith("lib/quorumlog-daemon.jar")
             ? "bin/quorumlog-node"
             : "scripts/node";
 
-    /** A letter that stands for a colon until help's lines are broken, so that no line ends within an address. */
+    /** Replaces colons while picocli wraps the help text, so that no line breaks inside an address. */
     private static final char COLON = '\u02d0';
 
     private static final int HELP_COLUMNS = 80;
@@ -30,11 +30,10 @@ final class NodeCommandLine {
     private NodeCommandLine() {}
 
     /**
-     * Reads the settings. Nothing is opened, looked up or touched.
+     * Parses the settings, without any file access or name resolution.
      *
-     * @param environment as of {@link System#getenv()}
-     * @return the settings, or a text to print if one was asked for
-     * @throws ConfigException names the setting, the value and what is allowed
+     * @param environment as returned by {@link System#getenv()}
+     * @throws ConfigException if a setting is invalid; names the setting, its value and the allowed values
      */
     static Parsed parse(final String[] arguments, final Map<String, String> environment, final String version) {
         final CommandLine commandLine = commandLine(version);
@@ -48,8 +47,8 @@ final class NodeCommandLine {
         } catch (final CommandLine.MissingParameterException e) {
             throw misused(e.getMissing().get(0), needs(e.getMissing().get(0)));
         } catch (final CommandLine.ParameterException e) {
-            // What is left is a value for a flag that takes none. All other values are taken as text, and we check
-            // them.
+            // The only remaining case is a value for a flag that takes none. Picocli accepts all other values as
+            // strings, which are validated later.
             throw misused(e.getArgSpec(), "takes no value");
         }
         if (flags.isUsageHelpRequested()) {
@@ -67,7 +66,7 @@ final class NodeCommandLine {
         return commandLine.getUsageMessage(CommandLine.Help.Ansi.OFF).replace(COLON, ':');
     }
 
-    /** What the command line asks for: a node, a look at its data, or a text to print. The two others are null. */
+    /** The requested action: run a node, run an offline task, or print a text. Exactly one component is not null. */
     record Parsed(NodeConfig config, OfflineTask offline, String text) {}
 
     private static ConfigException misused(final ArgSpec flag, final String rule) {
@@ -86,10 +85,10 @@ final class NodeCommandLine {
     private static ConfigException unknown(final List<String> unmatched) {
         final StringBuilder allowed = new StringBuilder("unknown ");
         allowed.append(unmatched.get(0).startsWith("-") ? "flag" : "argument");
-        final String meant = Spelling.closest(
+        final String suggestion = Spelling.closest(
                 unmatched.get(0).replaceFirst("=.*", ""),
                 Arrays.stream(Setting.values()).map(Setting::flag).toList());
-        allowed.append(meant == null ? "" : "; did you mean " + meant + "?").append("; allowed are ");
+        allowed.append(suggestion == null ? "" : "; did you mean " + suggestion + "?").append("; valid flags are ");
         for (final Setting setting : Setting.values()) {
             allowed.append(setting.flag()).append(", ");
         }
@@ -114,7 +113,7 @@ final class NodeCommandLine {
         OfflineFlags.addTo(spec);
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
-                .description("print this and exit")
+                .description("print this help and exit")
                 .build());
         spec.addOption(OptionSpec.builder("-V", "--version")
                 .versionHelp(true)
@@ -128,17 +127,20 @@ final class NodeCommandLine {
                         "       " + COMMAND + " --verify [--data-dir DIR]",
                         "       " + COMMAND + " --dump FROM TO [--data-dir DIR]")
                 .description(
-                        "Runs one member of a quorumlog cluster in the foreground. Each setting may also come from the"
-                                + " environment: QUORUMLOG_NODE_ID for --node-id, and so on; the flag wins.",
+                        "Runs one member of a quorumlog cluster in the foreground. Each setting can also be given"
+                                + " as an environment variable, such as QUORUMLOG_NODE_ID for --node-id. Flags"
+                                + " take precedence.",
                         "")
                 .footer(
                         "",
-                        "Exit status: 0 stopped by SIGTERM or SIGINT; 1 can't start or can't go on; 2 a wrong setting.",
-                        "With --verify or --dump: 0 the data is whole; 1 it isn't, or a node runs on it; 3 can't print.",
-                        "An example, a cluster of one:",
+                        "Exit status: 0 stopped by SIGTERM or SIGINT; 1 startup failure or fatal error; 2"
+                                + " invalid setting.",
+                        "With --verify or --dump: 0 the data is intact; 1 it is damaged or in use by a node; 3"
+                                + " the output can't be written.",
+                        "Example of a single-node cluster:",
                         "  " + COMMAND + " --node-id 1 \\",
                         "      --cluster 1=127.0.0.1:5500:6500 --data-dir /tmp/log");
-        // An @ or a quote in a value means itself.
+        // Treat @ and quotes in values literally.
         return new CommandLine(spec)
                 .setExpandAtFiles(false)
                 .setTrimQuotes(false)
@@ -146,7 +148,7 @@ final class NodeCommandLine {
                 .setUsageHelpAutoWidth(true);
     }
 
-    /** Descriptions are format strings to picocli. */
+    /** Picocli treats descriptions as format strings. */
     private static String escape(final String text) {
         return text.replace("%", "%%").replace(':', COLON);
     }

@@ -19,70 +19,70 @@ import java.util.TimeZone;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** Where the process begins. Whatever goes wrong ends it with one line and an exit status. */
+/** The daemon's entry point. Every failure ends the process with a one-line message and an exit status. */
 public final class NodeMain {
     private NodeMain() {}
 
-    /** @param arguments the settings, as {@code --help} lists them */
+    /** @param arguments the flags that {@code --help} lists */
     public static void main(final String[] arguments) {
         final StopSignal stopSignal = StopSignal.install();
-        final ProcessExit end = new ProcessExit(StandardError.install());
-        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> end.withThrowable(thrown));
-        // We print and parse the same in every country and time zone, and Java need not load its data about them.
+        final ProcessExit exit = new ProcessExit(StandardError.install());
+        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> exit.withThrowable(thrown));
+        // Make output and parsing independent of locale and time zone, and avoid loading the JDK's data for them.
         Locale.setDefault(Locale.ROOT);
         System.setProperty("java.locale.providers", "SPI");
         TimeZone.setDefault(new SimpleTimeZone(0, "UTC"));
         ChronicleFlags.apply();
-        // Names are looked up anew at each attempt to connect: a peer may have moved, or may have got its name only
-        // now. Otherwise Java would give old answers for 30 s, and remember for 10 s that a name was not there. Java
-        // reads these properties once.
+        // Resolve names again on every connection attempt, because a peer's address may have changed or only just been
+        // registered. By default the JDK caches results for 30 s and failures for 10 s. It reads these properties only
+        // once.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
 
-        // A client could have the loop shake hands again and again, in the middle of a connection.
+        // Otherwise a client could make the event loop repeat the TLS handshake on an open connection at will.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         // A node has one certificate and no use for SNI. Java would fail the handshake for a name with an underscore.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
 
         final NodeCommandLine.Parsed parsed =
-                orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), end);
+                orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), exit);
         if (parsed.text() != null) {
-            StandardOutput.print(output -> output.write(parsed.text()), end);
-            end.quietly(ProcessExit.STOPPED);
+            StandardOutput.print(output -> output.write(parsed.text()), exit);
+            exit.quietly(ProcessExit.STOPPED);
         }
         if (parsed.offline() != null) {
             stopSignal.uninstall();
-            lookOffline(parsed.offline(), end);
+            lookOffline(parsed.offline(), exit);
         }
         UnknownVariables.in(System.getenv()).forEach(LoggerFactory.getLogger(NodeMain.class)::warn);
         final NodeConfig config = parsed.config();
-        final UsersWatcher users = orEnd(() -> UsersWatcher.begin(config.clients()), end);
-        final TlsSettings tls = orEnd(() -> CertificateWatcher.begin(config.tls(), config.self()), end);
-        final Node node = new Node(config, users, tls, version(), end);
+        final UsersWatcher users = orEnd(() -> UsersWatcher.begin(config.clients()), exit);
+        final TlsSettings tls = orEnd(() -> CertificateWatcher.begin(config.tls(), config.self()), exit);
+        final Node node = new Node(config, users, tls, version(), exit);
         stopSignal.stops(node);
         node.start();
     }
 
-    private static <T> T orEnd(final Supplier<T> task, final ProcessExit end) {
+    private static <T> T orEnd(final Supplier<T> task, final ProcessExit exit) {
         try {
             return task.get();
         } catch (final ConfigException e) {
-            end.withLine(ProcessExit.WRONG_SETTING, e.getMessage());
+            exit.withLine(ProcessExit.WRONG_SETTING, e.getMessage());
             throw e;
         }
     }
 
-    /** Does not return. */
-    private static void lookOffline(final OfflineTask task, final ProcessExit end) {
+    /** Runs an offline task and exits; does not return. */
+    private static void lookOffline(final OfflineTask task, final ProcessExit exit) {
         try {
-            StandardOutput.print(task::run, end);
-            end.quietly(ProcessExit.STOPPED);
+            StandardOutput.print(task::run, exit);
+            exit.quietly(ProcessExit.STOPPED);
         } catch (final StorageException e) {
-            end.withLine(ProcessExit.FAILED, Node.inDirectory(task.dataDir(), e.getMessage()));
+            exit.withLine(ProcessExit.FAILED, Node.inDirectory(task.dataDir(), e.getMessage()));
         }
     }
 
-    /** The version in the jar's manifest. */
+    /** Returns the version from the jar's manifest. */
     private static String version() {
         final String version = NodeMain.class.getPackage().getImplementationVersion();
         return version == null ? "unknown" : version;

@@ -30,8 +30,9 @@ final class NodePorts {
     }
 
     /**
-     * Resolves the listen address, by default that of the member's own host. Machines and containers often get their DNS
-     * names only while they start, so this waits for the name, as the node does for its peers' names.
+     * Resolves the listen address, which defaults to the member's peer host. Machines and containers often get their
+     * DNS names only during startup, so this method waits for that name to resolve, as the node does for its peers'
+     * names.
      */
     InetAddress bindAddress() throws CannotStartException {
         boolean hasWarned = false;
@@ -42,13 +43,13 @@ final class NodePorts {
                 final ClusterSpec.Member self = config.self();
                 final String problem = "can't listen on ports " + self.peer().port() + " and "
                         + config.clientListenPort() + ": host " + config.bind() + ", from " + config.bindSource()
-                        + ", has no address";
+                        + ", does not resolve";
                 if (config.isBindNamed()) {
                     throw new CannotStartException(
-                            problem + "; mend the name, or set bind to an address of this machine", e);
+                            problem + "; fix the name, or set bind to an address of this machine", e);
                 }
                 if (!hasWarned) {
-                    LOG.warn("{}; waiting until it has one", problem);
+                    LOG.warn("{}; waiting until it does", problem);
                     hasWarned = true;
                 }
                 LockSupport.parkNanos(LOOKUP_INTERVAL_NS);
@@ -78,9 +79,9 @@ final class NodePorts {
                     events.helpers(),
                     new HttpEndpoints(metrics, config.electionTimeoutMs()));
         } catch (final UnknownHostException e) {
-            LOG.warn("can't listen on http port {}: its host has no address; this node goes on without it", http);
+            LOG.warn("can't listen on http port {}: its host does not resolve; continuing without the http port", http);
         } catch (final IOException e) {
-            LOG.warn("{}; this node goes on without it", e.getMessage());
+            LOG.warn("{}; continuing without the http port", e.getMessage());
         }
     }
 }

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores {@link KnownPeers} in the data directory. Writes on a thread of its own, and retries until it succeeds. */
+/** Stores {@link KnownPeers} in the data directory. Writes on a background thread, and retries until it succeeds. */
 final class PeersFile {
     static final String NAME = "PEERS";
 
@@ -35,14 +35,14 @@ final class PeersFile {
         file = directory.resolve(NAME);
     }
 
-    /** A file that is missing or damaged knows nobody, so retention waits for all members. */
+    /** Returns no peers if the file is missing or damaged, so that retention waits for all members. */
     KnownPeers read() {
         try (InputStream input = Files.newInputStream(file)) {
             return parse(new String(input.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII));
         } catch (final NoSuchFileException e) {
             return KnownPeers.NONE;
         } catch (final IOException | IllegalArgumentException e) {
-            LOG.warn("{} can't be read ({}): the other members' settings are learned again", file, e.getMessage());
+            LOG.warn("{} can't be read ({}): the other members' settings will be learned again", file, e.getMessage());
             return KnownPeers.NONE;
         }
     }
@@ -111,7 +111,7 @@ final class PeersFile {
         }
     }
 
-    /** What is to be written next; null if the writer is done. */
+    /** Returns the next state to write, or null if the writer thread should exit. */
     private synchronized KnownPeers next(final KnownPeers written) {
         if (unsaved.equals(written)) {
             writer = null;

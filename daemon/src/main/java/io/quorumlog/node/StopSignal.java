@@ -3,9 +3,9 @@ package io.quorumlog.node;
 import io.quorumlog.node.process.ProcessExit;
 
 /**
- * Answers SIGTERM and SIGINT: the node stops, and the process ends with status 0. This is the first thing that the
- * process makes, before there is a node, because until then the JVM answers the signals itself, with another status.
- * The JVM starts this thread. It is a class and no lambda, because the first lambda costs more than all of this.
+ * The shutdown hook for SIGTERM and SIGINT: stops the node and exits with status 0. The process installs it first,
+ * before a node exists, because until then the JVM handles these signals with a different exit status. It is a class
+ * rather than a lambda, because initializing the first lambda takes longer than installing the hook.
  */
 final class StopSignal extends Thread {
     private Node node; // guarded by this
@@ -14,21 +14,18 @@ final class StopSignal extends Thread {
         super("shutdown");
     }
 
-    /** Answers the signals from now on. */
     static StopSignal install() {
         final StopSignal signal = new StopSignal();
         Runtime.getRuntime().addShutdownHook(signal);
         return signal;
     }
 
-    /** Sets the node that a signal stops from now on. */
+    /** Sets the node to stop when a signal arrives. */
     synchronized void stops(final Node started) {
         node = started;
     }
 
-    /**
-     * Leaves the signals to the JVM, because there will be no node. The JVM's status says that the process was stopped.
-     */
+    /** Restores the JVM's signal handling for offline tasks, so that the exit status shows an interruption. */
     void uninstall() {
         Runtime.getRuntime().removeShutdownHook(this);
     }
@@ -37,12 +34,12 @@ final class StopSignal extends Thread {
         return node;
     }
 
-    /** Ends the process itself; otherwise its status would be the signal's. */
+    /** Halts the JVM explicitly, because the exit status would otherwise be derived from the signal. */
     @Override
     public void run() {
         final Node running = node();
         if (running == null) {
-            // Nothing has been opened or said yet.
+            // Nothing has been opened or logged yet.
             Runtime.getRuntime().halt(ProcessExit.STOPPED);
         } else {
             running.stop();

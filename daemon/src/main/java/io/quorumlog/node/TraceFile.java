@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that {@code --trace} names. Each turn's lines are with the kernel before the turn's messages leave. So the
- * death of the process loses nothing that another member may have heard of; at worst the last line is torn. If the
- * trace can't be written any more, the node says so once and goes on without it.
+ * The Raft trace file ({@code --trace}). The lines of each event loop iteration are written to the kernel before that
+ * iteration's messages are sent. A process crash therefore loses no action that another member may have observed; at
+ * worst the last line is torn. If a write fails, the node logs one warning and continues without tracing.
  */
 final class TraceFile implements TraceOutput, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TraceFile.class);
@@ -34,11 +34,10 @@ final class TraceFile implements TraceOutput, AutoCloseable {
     }
 
     /**
-     * Tries whether the file can be written, before the node has made anything. Leaves no file where there was none. A
-     * file in the data directory can't be tried while that directory does not exist.
+     * Checks that the file is writable before the node creates anything, and leaves no new file behind. A file in the
+     * data directory is not checked if that directory does not exist yet.
      *
-     * @param dataDir the node's data directory
-     * @throws IOException if the file can't be written; says why, and what to do
+     * @throws IOException if the file is not writable; the message gives the cause and a remedy
      */
     static void tryOut(final Path path, final Path dataDir) throws IOException {
         final Path directory = path.toAbsolutePath().normalize().getParent();
@@ -52,7 +51,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
                 Files.newOutputStream(path, CREATE_NEW, WRITE, DELETE_ON_CLOSE).close();
             }
         } catch (final FileAlreadyExistsException e) {
-            // The path is a link to a file that does not exist, which is made later. Or another process has just made
+            // Either the path is a dangling symlink whose target is created later, or another process has just created
             // the file.
             return;
         } catch (final IOException e) {
@@ -60,7 +59,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
         }
     }
 
-    /** Opens the file to go on at its end, on a new line. */
+    /** Opens the file for appending, and terminates a torn last line. */
     static TraceFile open(final Path path) throws IOException {
         final boolean isTorn = endsWithinLine(path);
         final FileOutputStream stream = new FileOutputStream(path.toFile(), true);
@@ -89,7 +88,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
         try {
             stream.write(lines, 0, length);
         } catch (final IOException e) {
-            LOG.warn("the trace ends: can't write to {}: {}", path, e.getMessage());
+            LOG.warn("tracing stopped: can't write to {}: {}", path, e.getMessage());
             close();
         }
     }
@@ -100,7 +99,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
         try {
             stream.close();
         } catch (final IOException e) {
-            // What could be written is written.
+            // Writes are unbuffered, so there is nothing left to save.
             return;
         }
     }

@@ -1,10 +1,11 @@
 /**
- * The process: settings, wiring, start and stop. {@link io.quorumlog.node.NodeMain} is where it begins. Flags and
- * environment become a {@link io.quorumlog.node.config.NodeConfig}, which is checked as a whole before anything is opened.
- * {@code Node} joins the pieces of all other packages and knows the order in which they start and stop.
+ * The daemon process: wiring, startup and shutdown. {@link io.quorumlog.node.NodeMain} is the entry point. Flags and
+ * environment variables become a {@link io.quorumlog.node.config.NodeConfig}, which is fully validated before anything
+ * is opened. {@code NodeAssembly} creates the components from the other packages, and {@code Node} starts and stops
+ * them in order.
  *
- * <p>Only this package ends the process. Exit status 0: asked to stop; 1: can't start or can't go on; 2: a setting is
- * wrong; 3: a command can't print what it was asked for. Each but the first comes with one line on stderr that a
- * person can act on, never with a stack trace.
+ * <p>Only this package and its sub-packages end the process. The exit status is 0 after a requested stop, 1 after a
+ * startup failure or fatal error, 2 for an invalid setting, and 3 if a command can't write its output. Failures are
+ * reported as one actionable line on standard error, never as a stack trace.
  */
 package io.quorumlog.node;

@@ -191,15 +191,15 @@ final class NodeConfigTest {
             --http ::1:7500                                | http=::1:7500: must be
             --http [127.0.0.1]:7500                        | http=[127.0.0.1]:7500: must be
             --http http://localhost:7500                   | http=http://localhost:7500: must be
-            --tls-cert a.crt                               | tls-cert=a.crt: needs tls-key, too
-            --tls-key a.key                                | tls-key=a.key: needs tls-cert, too
+            --tls-cert a.crt                               | tls-cert=a.crt: also needs tls-key
+            --tls-key a.key                                | tls-key=a.key: also needs tls-cert
             --tls-clients yes                              | tls-clients=yes: must be off, both or only
             --tls-clients both                             | tls-clients=both: needs tls-cert and tls-key
             --tls-peers only                               | tls-peers=only: needs tls-cert, tls-key and tls-ca
-            --tls-ca ca.crt                                | tls-ca=ca.crt: guards the client port, too, at which nobody
+            --tls-ca ca.crt                                | tls-ca=ca.crt: also turns on client authentication, but no client
             --users=                                       | users=: must be the name of a file
             --anonymous all                                | anonymous=all: must be any, local or none
-            --anonymous none                               | anonymous=none: nobody could log in; set users or tls-ca, too
+            --anonymous none                               | anonymous=none: no client could log in; also set users or tls-ca
             --trace=                                       | trace=: must be the name of a file
             --nosuch 3                                     | --nosuch 3: unknown flag
             --Node-Id 1                                    | --Node-Id 1: unknown flag
@@ -234,7 +234,7 @@ final class NodeConfigTest {
     void anEmptyArgumentCanBeSeen() {
         final String message = refusal("");
 
-        assertTrue(message.startsWith("'': unknown argument; allowed are --node-id, "), message);
+        assertTrue(message.startsWith("'': unknown argument; valid flags are --node-id, "), message);
     }
 
     @Test
@@ -270,14 +270,15 @@ final class NodeConfigTest {
 
             assertEquals(
                     setting.settingName() + " (" + setting.environmentVariable()
-                            + ")=x?: ends with a carriage return, as a line of a file made on Windows does; take it away",
+                            + ")=x?: ends with a carriage return, probably from a file with Windows line endings;"
+                            + " remove it",
                     message);
         }
         assertEquals(
-                "data-dir=a?b: holds the control character U+0009, here shown as ?; take it away",
+                "data-dir=a?b: contains the control character U+0009, shown here as ?; remove it",
                 refusal("--data-dir", "a\tb"));
         assertEquals(
-                "data-dir=a?: holds the control character U+000A, here shown as ?; take it away",
+                "data-dir=a?: contains the control character U+000A, shown here as ?; remove it",
                 assertThrows(
                                 ConfigException.class,
                                 () -> NodeCommandLine.parse(
@@ -291,7 +292,8 @@ final class NodeConfigTest {
 
         assertTrue(
                 message.startsWith(
-                        "--durabilty=page-cache: unknown flag; did you mean --durability?; allowed are --node-id, "),
+                        "--durabilty=page-cache: unknown flag; did you mean --durability?; valid flags are"
+                                + " --node-id, "),
                 message);
     }
 

@@ -47,18 +47,18 @@ final class OfflineFlagsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --verify --dump 1 2                       | --verify: not together with --dump
-            --trust-copy --dump 1 2                   | --trust-copy: not together with --dump
-            --trust-copy --verify                     | --trust-copy: not together with --verify
+            --verify --dump 1 2                       | --verify: can't be combined with --dump
+            --trust-copy --dump 1 2                   | --trust-copy: can't be combined with --dump
+            --trust-copy --verify                     | --trust-copy: can't be combined with --verify
             --trust-copy --node-id 1                  | --node-id: has no meaning with --trust-copy
             --verify --node-id 1                      | --node-id: has no meaning with --verify
             --dump 1 2 --idle spin                    | --idle: has no meaning with --dump
             --verify --data-dir=                      | data-dir=
             --dump 1                                  | --dump: needs two values, FROM TO
             --dump 1 2 3                              | 3: unknown argument
-            --dump 1 2 --dump 3 4                     | --dump: only once
-            --whole                                   | --whole: only together with --dump
-            --dump 2 1                                | --dump 2 1: must be from the lower to the higher
+            --dump 1 2 --dump 3 4                     | --dump: must be given only once
+            --whole                                   | --whole: can only be used with --dump
+            --dump 2 1                                | --dump 2 1: FROM must not be greater than TO
             --dump 1 +2                               | --dump +2: must be whole numbers from 0 to
             --dump 1 9223372036854775808              | --dump 9223372036854775808: must be
             --dump 1 18446744073709551617             | --dump 18446744073709551617: must be

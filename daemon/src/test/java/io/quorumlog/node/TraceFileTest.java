@@ -39,7 +39,7 @@ class TraceFileTest {
         assertEquals("File name too long; choose another trace", refusal(directory.resolve("x".repeat(300))));
         assertEquals(file + " is a file, not a directory; choose another trace", refusal(file.resolve("trace")));
         assertEquals(
-                "the directory above it does not exist; make that first, or choose another trace",
+                "its parent directory does not exist; create it first, or choose another trace",
                 refusal(directory.resolve("none/trace")));
         assertThrows(IOException.class, () -> TraceFile.open(directory));
     }

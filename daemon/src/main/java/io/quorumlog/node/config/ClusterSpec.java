@@ -7,29 +7,30 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * All members of the cluster, as the setting {@code cluster} names them: {@code 1=host:peerPort:clientPort,2=…}. A
- * member that clients reach under another name than its peers do is {@code 1=peerHost:peerPort/clientHost:clientPort}.
- * An IPv6 address stands in brackets. Immutable.
+ * The member list from the {@code cluster} setting: {@code 1=host:peerPort:clientPort,2=…}. A member with different
+ * host names for peers and clients is written as {@code 1=peerHost:peerPort/clientHost:clientPort}. IPv6 addresses are
+ * enclosed in brackets. Immutable.
  */
 public final class ClusterSpec implements MemberAddresses {
-    /** More members only make commits slower; quorums of five of nine survive four failures. */
+    /** More members would only slow down commits; nine members tolerate four failures. */
     static final int MAX_MEMBERS = 9;
-    /** Ids travel as 16 bits. */
+    /** Member IDs are encoded in 16 bits. */
     static final int MAX_ID = 65_535;
 
     static final int MAX_PORT = 65_535;
     private static final String FORM =
-            "is id=host:peerPort:clientPort or id=peerHost:peerPort/clientHost:clientPort (an IPv6 host in [brackets])";
+            "must be id=host:peerPort:clientPort or id=peerHost:peerPort/clientHost:clientPort (an IPv6 host in"
+                    + " [brackets])";
 
     private final List<Member> members;
     private final Membership membership;
 
     /**
-     * A member.
+     * One member's ID and addresses.
      *
      * @param id 1 to {@link #MAX_ID}
-     * @param peer where other members reach it
-     * @param client where clients reach it
+     * @param peer the address that other members connect to
+     * @param client the address that clients connect to
      */
     public record Member(int id, HostPort peer, HostPort client) {}
 
@@ -38,12 +39,12 @@ public final class ClusterSpec implements MemberAddresses {
         membership = Membership.of(members.stream().mapToInt(Member::id).toArray());
     }
 
-    /** The members by ascending id. */
+    /** Returns the members in ascending ID order. */
     public List<Member> members() {
         return members;
     }
 
-    /** The member with an id, or null. */
+    /** Returns the member with this ID, or null. */
     public Member member(final int id) {
         for (final Member member : members) {
             if (member.id == id) {
@@ -67,7 +68,7 @@ public final class ClusterSpec implements MemberAddresses {
         return member(member).client().toString();
     }
 
-    /** In the form of the setting, by ascending id. */
+    /** Formats the members in the setting's syntax, in ascending ID order. */
     @Override
     public String toString() {
         final StringBuilder text = new StringBuilder();
@@ -83,19 +84,19 @@ public final class ClusterSpec implements MemberAddresses {
     }
 
     /**
-     * Reads the setting's value.
+     * Parses the setting's value.
      *
-     * @param source how the operator gave it, for messages: {@code cluster} or the environment variable behind it
-     * @throws ConfigException if it can't be a cluster; names the part that is wrong
+     * @param source the setting's name for messages, with its environment variable if the value came from there
+     * @throws ConfigException if the member list is invalid; names the invalid part
      */
     static ClusterSpec parse(final String source, final String text) {
         final List<Member> members = new ArrayList<>();
         for (final String part : text.split(",", -1)) {
             if (part.isBlank()) {
-                throw wrong(source, text, "a member is missing beside a comma; each " + FORM);
+                throw wrong(source, text, "the list has an empty item; each member " + FORM);
             }
             if (members.size() == MAX_MEMBERS) {
-                throw wrong(source, text, "names more members than the " + MAX_MEMBERS + " allowed");
+                throw wrong(source, text, "lists more members than the " + MAX_MEMBERS + " allowed");
             }
             members.add(new Parser(source, part).member());
         }
@@ -112,7 +113,7 @@ public final class ClusterSpec implements MemberAddresses {
                         source,
                         "" + member.peer.port(),
                         "is both the peer port and the client port of member " + member.id
-                                + "; it listens on both, so they must differ");
+                                + "; the two ports must differ");
             }
             for (int j = 0; j < i; j++) {
                 final Member other = members.get(j);
@@ -139,7 +140,7 @@ public final class ClusterSpec implements MemberAddresses {
         return new ConfigException(source + "=" + ConfigException.echo(value), allowed);
     }
 
-    /** Reads one member from left to right. */
+    /** Parses one member from left to right. */
     private static final class Parser {
         private final String source;
         private final String text;
@@ -199,7 +200,8 @@ public final class ClusterSpec implements MemberAddresses {
                         source,
                         text,
                         "'" + ConfigException.echo(host)
-                                + "' is not a host; allowed are a name, an IPv4 address and an IPv6 address in [brackets]");
+                                + "' is not a valid host; use a name, an IPv4 address or an IPv6 address in"
+                                + " [brackets]");
             }
             return host;
         }
@@ -214,7 +216,7 @@ public final class ClusterSpec implements MemberAddresses {
             }
             final long number = WholeNumber.parse(text.substring(start, at));
             if (number < 1 || number > max) {
-                throw wrong(source, text, what + " is out of range; allowed are 1 to " + max);
+                throw wrong(source, text, what + " is out of range; it must be from 1 to " + max);
             }
             return (int) number;
         }

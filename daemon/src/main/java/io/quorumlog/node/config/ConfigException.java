@@ -1,28 +1,27 @@
 package io.quorumlog.node.config;
 
 /**
- * A setting that can't be used, which the operator has to correct. The process ends with status 2, and has changed
- * nothing on the disk.
+ * An invalid setting that the operator must correct. The process exits with status 2 without changing anything on disk.
  */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** Longest echo of a value that was given; the rest is cut off. */
+    /** The maximum length of a value quoted in a message; longer values are truncated. */
     private static final int MAX_ECHO_CHARS = 128;
 
-    /** @param message one line, which names the setting and its value */
+    /** @param message one line that names the setting and its value */
     public ConfigException(final String message) {
         super(message);
     }
 
     /**
      * @param what the setting's name and value, as the operator wrote them
-     * @param allowed what would be right
+     * @param allowed the problem, or the allowed values
      */
     public ConfigException(final String what, final String allowed) {
         super(what + ": " + allowed);
     }
 
-    /** Makes a value fit for one line of output: cut to a bounded length, control characters replaced. */
+    /** Prepares a value for a one-line message by truncating it and replacing control characters. */
     public static String echo(final String value) {
         final int length = Math.min(value.length(), MAX_ECHO_CHARS);
         final StringBuilder echo = new StringBuilder(length + 3);

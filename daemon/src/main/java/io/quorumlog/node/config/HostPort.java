@@ -5,8 +5,8 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 
 /**
- * An address as an operator writes it: a name or IPv4 address, or an IPv6 address, and a port. Nothing is looked up
- * here, because a name may get another address while the node runs.
+ * A host name or IP address with a port, as configured. Names are not resolved here, because their addresses can change
+ * while the node runs.
  *
  * @param host without brackets
  * @param port 1 to 65535
@@ -15,16 +15,16 @@ public record HostPort(String host, int port) {
     private static final int MAX_NAME_LENGTH = 253;
     private static final int MAX_LABEL_LENGTH = 63;
     private static final int MAX_ZONE_LENGTH = 63;
-    /** What parts an address from others, in our settings and replies. */
+    /** The characters that delimit addresses in settings and replies. */
     private static final String SEPARATORS = "[]/,";
 
-    /** The address as all our commands take it: an IPv6 address stands in brackets. */
+    /** Formats the address as all commands accept it, with an IPv6 address in brackets. */
     @Override
     public String toString() {
         return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
     }
 
-    /** Whether both are written the same, apart from upper and lower case and a last dot. Nothing is looked up. */
+    /** Compares two addresses as text, ignoring case and a trailing dot. Does not resolve names. */
     boolean isSame(final HostPort other) {
         return port == other.port
                 && withoutLastDot(host)
@@ -32,18 +32,18 @@ public record HostPort(String host, int port) {
                         .equals(withoutLastDot(other.host).toLowerCase(Locale.ROOT));
     }
 
-    /** The host that a setting names: an IPv6 address may stand in brackets there. */
+    /** Removes the optional brackets around an IPv6 address. */
     static String withoutBrackets(final String host) {
         final boolean isBracketed = host.startsWith("[") && host.endsWith("]") && host.indexOf(':') > 0;
         return isBracketed ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Whether this can be an address: an IPv4 or IPv6 address, or a name as DNS and container engines know them. */
+    /** Whether the host is a valid IPv4 or IPv6 address, or a name that DNS or a container engine accepts. */
     static boolean isHost(final String host) {
         return host.indexOf(':') >= 0 ? isIpv6(host) : looksNumeric(host) ? isIpv4(host) : isName(host);
     }
 
-    /** Whether a host is an address in digits, and no name. */
+    /** Whether the host is an IP literal rather than a name. */
     public static boolean isAddress(final String host) {
         return host.indexOf(':') >= 0 || looksNumeric(host);
     }
@@ -61,7 +61,7 @@ public record HostPort(String host, int port) {
             return false;
         }
         try {
-            // A text with a colon is never looked up as a name.
+            // The JDK never resolves a string that contains a colon as a name.
             InetAddress.getByName(address);
             return true;
         } catch (final UnknownHostException notAnAddress) {
@@ -69,7 +69,7 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** Only digits and dots: an IPv4 address or a mistake. The JDK would take {@code 10.1} for 10.0.0.1. */
+    /** A host of only digits and dots must be a full IPv4 address. The JDK would read {@code 10.1} as 10.0.0.1. */
     private static boolean looksNumeric(final String host) {
         for (int i = 0; i < host.length(); i++) {
             if (!WholeNumber.isDigit(host.charAt(i)) && host.charAt(i) != '.') {
@@ -89,7 +89,7 @@ public record HostPort(String host, int port) {
         return parts.length == 4;
     }
 
-    /** The name of a network interface, which may hold any sign but a few, or its number. */
+    /** Validates an IPv6 zone: an interface number, or an interface name, which may contain almost any character. */
     private static boolean isZone(final String zone) {
         for (int i = 0; i < zone.length(); i++) {
             final char c = zone.charAt(i);
@@ -113,7 +113,7 @@ public record HostPort(String host, int port) {
         return true;
     }
 
-    /** A name that ends with a dot is looked up as it stands, without the domains that a machine may add. */
+    /** A trailing dot marks a fully qualified name, which is resolved without the machine's search domains. */
     private static String withoutLastDot(final String host) {
         return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     }

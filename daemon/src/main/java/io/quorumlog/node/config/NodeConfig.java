@@ -8,29 +8,29 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A node's settings, every one of them checked.
+ * A node's validated settings.
  *
- * @param nodeId this member's id, one of the cluster's
+ * @param nodeId this member's ID, which is listed in {@code cluster}
  * @param cluster all members
- * @param dataDir this node's directory; need not exist
- * @param isDataExpected whether a directory without data is refused, unless the operator has said there that it is new
- * @param bind address on which both ports listen; a name, or an address without brackets
- * @param bindSource which setting {@code bind} comes from and how it is written there, for messages
- * @param isBindNamed whether the operator named that very address: by {@code bind}, or in digits as the member's peer
- *     host
- * @param clientListenPort where it listens for clients; the port in {@code cluster} is the advertised one
- * @param isFsync whether an entry is acknowledged only when it is on stable storage
- * @param heartbeatMs leader's heartbeat interval
- * @param electionTimeoutMs minimum election timeout; at least twice {@code heartbeatMs}
- * @param maxEntryBytes largest payload
- * @param retained what of the log is kept
- * @param warnings about values that are allowed, but probably not meant
- * @param maxLevel the highest level to which this member agrees
- * @param http where probes and Prometheus are answered; null: nowhere
- * @param tls how the ports speak TLS
- * @param clients who is served on the client port
- * @param isSpinning whether the event loop never blocks
- * @param trace file that takes the trace of Raft's actions; null: there is none
+ * @param dataDir the data directory, which need not exist yet
+ * @param isDataExpected whether a directory without data is refused unless the operator has marked it as new
+ * @param bind the address on which both ports listen: a name, or an IP address without brackets
+ * @param bindSource the setting and value that {@code bind} came from, for messages
+ * @param isBindNamed whether the operator chose the address explicitly, through {@code bind} or an IP literal as the
+ *     member's peer host
+ * @param clientListenPort the port to listen on for clients; the port in {@code cluster} is the advertised one
+ * @param isFsync whether an entry is acknowledged only after it is on stable storage
+ * @param heartbeatMs the leader's heartbeat interval
+ * @param electionTimeoutMs the minimum election timeout; at least twice {@code heartbeatMs}
+ * @param maxEntryBytes the maximum payload size
+ * @param retained the retention limits
+ * @param warnings warnings about values that are valid but probably unintended
+ * @param maxLevel the highest feature level that this member agrees to
+ * @param http the address for health checks and metrics, or null if disabled
+ * @param tls the TLS settings of both ports
+ * @param clients the authentication settings of the client port
+ * @param isSpinning whether the event loop busy-waits instead of blocking
+ * @param trace the Raft trace file, or null if tracing is off
  */
 public record NodeConfig(
         int nodeId,
@@ -53,7 +53,7 @@ public record NodeConfig(
         Clients clients,
         boolean isSpinning,
         Path trace) {
-    /** How the ports speak TLS. Where one does, there are a certificate and its key. */
+    /** The TLS settings. If either port uses TLS, the certificate and key are set. */
     public record Tls(TlsFiles files, TlsMode clients, TlsMode peers) {
         public boolean isUsed() {
             return clients != TlsMode.OFF || peers != TlsMode.OFF;
@@ -61,16 +61,16 @@ public record NodeConfig(
     }
 
     /**
-     * Who is served on the client port.
+     * The authentication settings of the client port.
      *
-     * @param users the file of users; null: there is none
-     * @param takesCertificates whether clients can be known by a certificate
+     * @param users the users file, or null if there is none
+     * @param takesCertificates whether clients can authenticate with a certificate
      */
     public record Clients(Path users, AccessPolicy.Anonymous anonymous, boolean takesCertificates) {}
 
     static final int MAX_HEARTBEAT_MS = 60_000;
     public static final int MAX_ELECTION_TIMEOUT_MS = 600_000;
-    /** Two files of the log, which always stay. */
+    /** The size of two log files, which retention always keeps. */
     static final long LEAST_RETAIN_BYTES = 128L << 20;
 
     static final long LEAST_RETAIN_MS = 60_000;

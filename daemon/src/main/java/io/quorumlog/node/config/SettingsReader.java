@@ -49,7 +49,7 @@ public final class SettingsReader {
                     .map(member -> Integer.toString(member.id()))
                     .reduce((left, right) -> left + ", " + right)
                     .orElseThrow();
-            throw wrong(Setting.NODE_ID, "is not among the members of cluster; allowed here: " + ids);
+            throw wrong(Setting.NODE_ID, "is not among the members of cluster; valid IDs: " + ids);
         }
         final int heartbeatMs = number(Setting.HEARTBEAT_MS, Units.DURATION, 1, NodeConfig.MAX_HEARTBEAT_MS);
         final int electionTimeoutMs =
@@ -111,14 +111,14 @@ public final class SettingsReader {
         return (int) number;
     }
 
-    /** A number that is 0 where there is no limit. */
-    private long limit(final Setting setting, final Units units, final long least) {
+    /** Parses a retention limit, where 0 means unlimited. */
+    private long limit(final Setting setting, final Units units, final long min) {
         final long number = units.parse(required(setting));
-        if (number != 0 && number < least) {
+        if (number != 0 && number < min) {
             throw wrong(
                     setting,
-                    "must be 0, or a whole number of at least " + least + ", or " + units.example()
-                            + " that is no smaller");
+                    "must be 0, or a whole number of at least " + min + ", or " + units.example()
+                            + " that is at least as large");
         }
         return number;
     }
@@ -138,7 +138,7 @@ public final class SettingsReader {
         return warnings;
     }
 
-    /** @return the value's place among those that are allowed */
+    /** Returns the position of the setting's value in {@code allowed}. */
     private int choice(final Setting setting, final String... allowed) {
         final int choice = List.of(allowed).indexOf(required(setting));
         if (choice < 0) {
@@ -150,7 +150,7 @@ public final class SettingsReader {
         return choice;
     }
 
-    /** Refuses what nobody sees, and what would be part of a name or number all the same. */
+    /** Rejects control characters, which are invisible but would become part of a name or number. */
     private void checkLetters(final Setting setting) {
         final String value = values.get(setting);
         for (int i = 0; value != null && i < value.length(); i++) {
@@ -160,8 +160,8 @@ public final class SettingsReader {
             throw wrong(
                     setting,
                     value.charAt(i) == '\r' && i + 1 == value.length()
-                            ? "ends with a carriage return, as a line of a file made on Windows does; take it away"
-                            : "holds the control character U+%04X, here shown as ?; take it away"
+                            ? "ends with a carriage return, probably from a file with Windows line endings; remove it"
+                            : "contains the control character U+%04X, shown here as ?; remove it"
                                     .formatted((int) value.charAt(i)));
         }
     }
@@ -178,7 +178,7 @@ public final class SettingsReader {
                 return Path.of(value);
             }
         } catch (final InvalidPathException impossible) {
-            // Refused below.
+            // Rejected below.
         }
         throw wrong(setting, "must be the name of " + what);
     }
@@ -229,10 +229,10 @@ public final class SettingsReader {
     private NodeConfig.Tls tls() {
         final TlsFiles files = new TlsFiles(file(Setting.TLS_CERT), file(Setting.TLS_KEY), file(Setting.TLS_CA));
         if (files.cert() != null && files.key() == null) {
-            throw wrong(Setting.TLS_CERT, "needs tls-key, too");
+            throw wrong(Setting.TLS_CERT, "also needs tls-key");
         }
         if (files.key() != null && files.cert() == null) {
-            throw wrong(Setting.TLS_KEY, "needs tls-cert, too");
+            throw wrong(Setting.TLS_KEY, "also needs tls-cert");
         }
         final TlsMode clients = TlsMode.values()[choice(Setting.TLS_CLIENTS, "off", "both", "only")];
         if (clients != TlsMode.OFF && files.cert() == null) {
@@ -247,24 +247,24 @@ public final class SettingsReader {
 
     private NodeConfig.Clients clients() {
         final Path users = file(Setting.USERS);
-        final boolean hasSigners = values.get(Setting.TLS_CA) != null;
+        final boolean hasCa = values.get(Setting.TLS_CA) != null;
         final boolean takesCertificates =
-                hasSigners && !values.get(Setting.TLS_CLIENTS).equals("off");
-        final boolean isUnguarded = users == null && !hasSigners;
+                hasCa && !values.get(Setting.TLS_CLIENTS).equals("off");
+        final boolean hasNoAuthentication = users == null && !hasCa;
         final AccessPolicy.Anonymous anonymous;
         if (values.get(Setting.ANONYMOUS) == null) {
-            anonymous = isUnguarded ? AccessPolicy.Anonymous.ANY : AccessPolicy.Anonymous.NONE;
+            anonymous = hasNoAuthentication ? AccessPolicy.Anonymous.ANY : AccessPolicy.Anonymous.NONE;
         } else {
             anonymous = AccessPolicy.Anonymous.values()[choice(Setting.ANONYMOUS, "any", "local", "none")];
         }
-        if (isUnguarded && anonymous == AccessPolicy.Anonymous.NONE) {
-            throw wrong(Setting.ANONYMOUS, "nobody could log in; set users or tls-ca, too");
+        if (hasNoAuthentication && anonymous == AccessPolicy.Anonymous.NONE) {
+            throw wrong(Setting.ANONYMOUS, "no client could log in; also set users or tls-ca");
         }
         if (users == null && !takesCertificates && anonymous == AccessPolicy.Anonymous.NONE) {
             throw wrong(
                     Setting.TLS_CA,
-                    "guards the client port, too, at which nobody could log in while tls-clients is off; set"
-                            + " tls-clients=both, or users, or anonymous=any");
+                    "also turns on client authentication, but no client could log in while tls-clients is off;"
+                            + " set tls-clients=both, users or anonymous=any");
         }
         return new NodeConfig.Clients(users, anonymous, takesCertificates);
     }

@@ -24,7 +24,7 @@ enum Units {
         this.example = example;
     }
 
-    /** For messages. */
+    /** An example value for error messages. */
     String example() {
         return example;
     }
@@ -46,17 +46,17 @@ enum Units {
             sum = sum.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(factor)));
             end = part.end();
         }
-        // A fraction that is cut to 0 would turn the setting off.
+        // A fraction that rounds down to 0 would turn the setting off.
         final boolean isInRange =
                 sum.toBigInteger().bitLength() < Long.SIZE && (sum.longValue() > 0 || sum.signum() == 0);
         return end > 0 && end == text.length() && isInRange ? sum.longValue() : WholeNumber.NONE;
     }
 
-    /** 0 for an unknown unit. */
+    /** Returns the unit's multiplier, or 0 for an unknown unit. */
     private long factor(final String unit) {
         final String lower = unit.toLowerCase(Locale.ROOT);
         if (this == DURATION) {
-            // "1M" may mean a month, and read as a minute it would delete nearly everything.
+            // "1M" may mean one month. Reading it as one minute would delete nearly the whole log.
             return unit.equals("M") ? 0 : MILLISECONDS.getOrDefault(lower, 0L);
         }
         final Matcher size = SIZE_UNIT.matcher(lower);

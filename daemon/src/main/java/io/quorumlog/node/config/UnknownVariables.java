@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Variables of the environment that were meant as settings, it seems, but that nobody reads: mistyped ones above all.
- * They are told and not refused, because others set variables that begin alike.
+ * Finds environment variables that look like settings but are not, usually because of a typo. They cause a warning
+ * rather than an error, because other software sets variables with the same prefix.
  */
 public final class UnknownVariables {
     /**
-     * What Kubernetes sets for each service, and a link of Docker for each container, whose name begins with
-     * {@code quorumlog}. No setting's variable may have this form.
+     * The variables that Kubernetes sets for a service, and Docker for a linked container, whose name starts with
+     * {@code quorumlog}. No setting's variable may match this pattern.
      */
     private static final Pattern OF_OTHER_CONTAINER = Pattern.compile("QUORUMLOG\\w*?_(?:SERVICE_HOST=|SERVICE_PORT[_=]"
             + "|PORT_\\d+_(?:TCP|UDP|SCTP)[_=]|PORT=(?:tcp|udp|sctp)://|NAME=/|ENV_)");
 
-    /** Of the text client and the scripts, which may share their environment with a node. */
+    /** Variables of the CLI and the scripts, which may share their environment with a node. */
     private static final List<String> OF_CLIENTS = List.of(
             Setting.VARIABLE_PREFIX + "USER",
             Setting.VARIABLE_PREFIX + "PASSWORD",
@@ -31,20 +31,20 @@ public final class UnknownVariables {
     private UnknownVariables() {}
 
     /**
-     * A line for each, by name.
+     * Returns one warning per unknown variable, sorted by name.
      *
-     * @param environment as of {@link System#getenv()}
+     * @param environment as returned by {@link System#getenv()}
      */
     public static List<String> in(final Map<String, String> environment) {
         final List<String> lines = new ArrayList<>();
         new TreeMap<>(environment).forEach((name, value) -> {
-            // Hardly any other variable begins like ours.
+            // Comparing the first letter rules out almost all unrelated variables.
             if (name.regionMatches(true, 0, Setting.VARIABLE_PREFIX, 0, 1)
                     && !variables().contains(name)
                     && !OF_CLIENTS.contains(name)) {
                 final String meant = meant(name);
                 if ((meant != null || isLikeOurs(name)) && !isOfOtherContainer(name, value)) {
-                    lines.add(ConfigException.echo(name) + " is no setting, and changes nothing; "
+                    lines.add(ConfigException.echo(name) + " is not a setting and is ignored; "
                             + (meant == null ? "--help lists all settings" : "did you mean " + meant + "?"));
                 }
             }
@@ -60,13 +60,13 @@ public final class UnknownVariables {
         return OF_OTHER_CONTAINER.matcher(name + "=" + value).lookingAt();
     }
 
-    /** The setting that was probably meant; null if there is none. */
+    /** Returns the variable that was probably intended, or null. */
     private static String meant(final String name) {
-        final String usual = name.toUpperCase(Locale.ROOT).replace('-', '_').replace('.', '_');
+        final String normalized = name.toUpperCase(Locale.ROOT).replace('-', '_').replace('.', '_');
         final int prefix = Setting.VARIABLE_PREFIX.length() - 1;
-        if (isLikeOurs(name) && usual.length() > prefix + 1) {
-            // Too little or too much was written: DATA for DATA_DIR, HTTP_PORT for HTTP.
-            final String words = usual.substring(prefix) + "_";
+        if (isLikeOurs(name) && normalized.length() > prefix + 1) {
+            // Match missing or extra words: DATA for DATA_DIR, or HTTP_PORT for HTTP.
+            final String words = normalized.substring(prefix) + "_";
             for (final String variable : variables()) {
                 final String others = variable.substring(prefix) + "_";
                 if (others.contains(words) || words.contains(others)) {
@@ -74,7 +74,7 @@ public final class UnknownVariables {
                 }
             }
         }
-        return Spelling.closest(usual, variables());
+        return Spelling.closest(normalized, variables());
     }
 
     private static List<String> variables() {

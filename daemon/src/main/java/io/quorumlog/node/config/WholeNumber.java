@@ -1,11 +1,11 @@
 package io.quorumlog.node.config;
 
-/** Numbers as an operator writes them: the digits 0 to 9 and nothing else, whatever the locale. */
+/** Parses non-negative integers that consist only of the ASCII digits 0 to 9, regardless of locale. */
 public final class WholeNumber {
-    /** Stands for a text that is no such number, or too large a number. */
+    /** The result for text that is not a valid number, or is too large. */
     public static final long NONE = -1;
 
-    /** The largest number has 19 digits. */
+    /** The length of {@link Long#MAX_VALUE}. */
     private static final int MAX_DIGITS = 19;
 
     private WholeNumber() {}

@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * What a node answers to Prometheus and to probes.
+ * Serves the metrics and health check endpoints.
  *
- * <p><em>Live</em> asks for no leader, nor for a disk that works: a restart mends neither, and would take a member away
- * that the others may need. <em>Ready</em> looks at when the leader was heard, and not at its name, which a follower
- * still knows for a while when the leader is dead.
+ * <p><em>Liveness</em> requires neither a leader nor a working disk: a restart fixes neither, and would remove a member
+ * that the others may need. <em>Readiness</em> depends on the time of the last contact with the leader, because a
+ * follower still reports a dead leader's ID for a while.
  */
 public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) implements Function<String, Reply> {
-    /** Election timeouts without a word of the leader after which a member is not ready. */
+    /** The number of election timeouts without leader contact after which a member is not ready. */
     private static final int LEADERLESS_TIMEOUTS = 3;
 
     private static final int OK = 200;
@@ -47,15 +47,15 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
             case STARTING -> Reply.text(UNAVAILABLE, "starting");
             case STOPPING -> Reply.text(UNAVAILABLE, "stopping");
             case RUNNING -> {
-                final Figures figures = metrics.ask();
-                yield figures == null ? standsStill() : answer.apply(figures);
+                final Figures stats = metrics.ask();
+                yield stats == null ? standsStill() : answer.apply(stats);
             }
         };
     }
 
-    Reply ready(final Figures figures) {
-        final NodeStatus status = figures.replica().status();
-        if (figures.replica().isBlank()) {
+    Reply ready(final Figures stats) {
+        final NodeStatus status = stats.replica().status();
+        if (stats.replica().isBlank()) {
             return Reply.text(UNAVAILABLE, "blank: being brought up to date");
         }
         final boolean hasLeader = status.leaderId() != 0
@@ -64,18 +64,18 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
         if (!hasLeader) {
             return Reply.text(UNAVAILABLE, "no leader");
         }
-        return figures.replica().isCaughtUp() ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "catching up");
+        return stats.replica().isCaughtUp() ? Reply.text(OK, "ready") : Reply.text(UNAVAILABLE, "catching up");
     }
 
-    /** For a load balancer. A leader that is cut off steps down by itself. */
-    static Reply leader(final Figures figures) {
-        final String role = figures.replica().status().role();
+    /** The check for load balancers. A partitioned leader steps down by itself. */
+    static Reply leader(final Figures stats) {
+        final String role = stats.replica().status().role();
         return Reply.text(role.equals(RoleKind.LEADER.toString()) ? OK : UNAVAILABLE, role);
     }
 
     private Reply standsStill() {
         final double seconds = metrics.stalledNs() / (double) TimeUnit.SECONDS.toNanos(1);
         return Reply.text(
-                UNAVAILABLE, String.format(Locale.ROOT, "the event loop has stood still for %.1f s", seconds));
+                UNAVAILABLE, String.format(Locale.ROOT, "the event loop has been stalled for %.1f s", seconds));
     }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Writes the text of METRICS for clients, one after the other, on a thread that ends when nobody asks. At most one
- * waits for each client.
+ * Renders METRICS replies one at a time, on a background thread that exits when idle. Each client has at most one
+ * pending request.
  */
 public final class MetricsWriter {
     private static final long REST_SECONDS = 10;
@@ -17,7 +17,7 @@ public final class MetricsWriter {
     private final Runnable wakeUp;
     private final ThreadPoolExecutor thread;
 
-    /** @param wakeUp called when a text is written */
+    /** @param wakeUp called when a reply is ready */
     public MetricsWriter(final Supplier<byte[]> source, final Runnable wakeUp) {
         this.source = source;
         this.wakeUp = wakeUp;

@@ -15,18 +15,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * Gathers all that the node tells of itself, from its start on. Any thread but the event loop's: it asks the loop and
- * waits, and making the text takes milliseconds at first.
+ * Collects the node's metrics, and is usable from startup on. Must not be queried on the event loop thread: it waits
+ * for the loop's reply, and rendering takes milliseconds until the JVM has warmed up.
  */
 public final class NodeMetrics {
     /**
-     * How long the loop may take to answer. Longer than a hiccup; less than the 2 s that a probe usually waits, so that
-     * it still reads what is wrong.
+     * How long to wait for the event loop's reply. This is longer than a brief pause, but shorter than a probe's usual
+     * 2 s timeout, so that the probe still receives the reason for the failure.
      */
     private static final long ANSWER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     enum Phase {
-        /** The log is being read. */
+        /** The log is being recovered. */
         STARTING,
         RUNNING,
         STOPPING
@@ -45,7 +45,7 @@ public final class NodeMetrics {
         this.version = version;
     }
 
-    /** The log is read: from now on the loop answers. */
+    /** Called after recovery, when the event loop starts to answer requests. */
     public void begin(final EventLoop running, final FlushThread flushes) {
         flushThread = flushes;
         loop = running;
@@ -63,19 +63,19 @@ public final class NodeMetrics {
         return running.isStopRequested() ? Phase.STOPPING : Phase.RUNNING;
     }
 
-    /** The loop's figures; null while the log is read, or if the loop stands still. */
+    /** Returns the event loop's statistics, or null during recovery or if the loop is stalled. */
     Figures ask() {
         final EventLoop running = loop;
         return running == null ? null : running.ask(ANSWER_LIMIT_NS);
     }
 
-    /** For how long the loop has stood still; 0 if it answers. */
+    /** Returns how long the event loop has been stalled, or 0 if it is responsive. */
     long stalledNs() {
         final EventLoop running = loop;
         return running == null ? 0 : running.stalledNs();
     }
 
-    /** The text of METRICS and {@code GET /metrics}. */
+    /** Renders the reply to METRICS and {@code GET /metrics}. */
     public byte[] text() {
         final Figures figures = ask();
         final FlushThread flushes = flushThread;

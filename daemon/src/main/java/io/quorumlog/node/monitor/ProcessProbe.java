@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Asks the JVM and the system about this process. */
+/** Reads process metrics from the JVM and the operating system. */
 final class ProcessProbe {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String RESIDENT = "VmRSS:";
@@ -48,7 +48,7 @@ final class ProcessProbe {
                 }
             }
         } catch (final IOException noSuchFile) {
-            // Only Linux has it.
+            // The file exists only on Linux.
         }
         return ProcessFigures.UNKNOWN;
     }

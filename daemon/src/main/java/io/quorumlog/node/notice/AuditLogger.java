@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs which client has trimmed the log, transferred leadership or raised the level. A program may trim after each entry
- * that it has read; then not every time has a line.
+ * Logs which client trimmed the log, transferred leadership or raised the feature level. The lines are rate-limited,
+ * because an application may trim after every entry that it reads.
  */
 public final class AuditLogger {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLogger.class);
@@ -18,7 +18,7 @@ public final class AuditLogger {
     /** @param user null for an anonymous client */
     public void onAudit(final long nowNs, final String command, final String user, final String address) {
         if (lines.permits(nowNs)) {
-            // A certificate may hold any name, so that comes last.
+            // The user comes last, because a certificate can contain any name.
             LOG.info(
                     "command=\"{}\" from={} user={}{}",
                     command,

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs that the node is blank, why it refuses votes meanwhile, and when it is up to date. Candidates ask again and
- * again, so only the first refusals get a line each, and then one now and then.
+ * Logs that the member is blank, why it refuses votes while blank, and when it has caught up. Refusals are
+ * rate-limited, because candidates keep retrying.
  */
 public final class BlankStateLogger {
     private static final Logger LOG = LoggerFactory.getLogger(BlankStateLogger.class);
@@ -20,17 +20,19 @@ public final class BlankStateLogger {
     public BlankStateLogger(final ReplicaLog log) {
         remedy = log.hasLostEntries()
                 ? "if no leader can be elected without it, move its data directory away and start it without data"
-                : (log.isCopy() ? "its data is a copy" : "it may have been wiped")
-                        + ", and votes only when every other member says that it may";
+                : (log.isCopy() ? "this member's data is a copy" : "this member may have been wiped")
+                        + ", so it votes only if every other member agrees";
         if (log.hasLostEntries()) {
             LOG.warn(
-                    "blank=yes reason=\"entries were lost to damage: votes for nobody until a leader has replaced them\"");
+                    "blank=yes reason=\"entries were lost to damage: this member does not vote until a leader has"
+                            + " replaced them\"");
         } else if (log.isCopy()) {
-            LOG.warn("blank=yes reason=\"data-dir is a copy, and may lack what this member has acknowledged since: it"
-                    + " counts as failed until a leader has brought it up to date\"; if there is no leader, start and"
-                    + " connect all members, an empty one in the place of each that is gone for good");
+            LOG.warn("blank=yes reason=\"data-dir is a copy, and may lack entries acknowledged after it was made:"
+                    + " this member counts as failed until a leader has brought it up to date\"; if there is no"
+                    + " leader, start and"
+                    + " connect all members, with an empty data directory for each one that is permanently lost");
         } else if (log.isBlank()) {
-            LOG.info("blank=yes reason=\"no data of a cluster yet: new, or the disk was wiped\"");
+            LOG.info("blank=yes reason=\"no cluster data yet: this member is new, or its disk was wiped\"");
         }
     }
 
@@ -46,8 +48,8 @@ public final class BlankStateLogger {
         }
     }
 
-    /** @param leaderId the leader that brought the node up to date; the node itself if it founds the cluster */
+    /** @param leaderId the leader that brought this member up to date, or this member if it bootstrapped the cluster */
     public void onEnded(final long term, final int leaderId) {
-        LOG.info("blank=no term={} leader={} reason=\"it holds what was committed\"", term, leaderId);
+        LOG.info("blank=no term={} leader={} reason=\"caught up with the committed entries\"", term, leaderId);
     }
 }

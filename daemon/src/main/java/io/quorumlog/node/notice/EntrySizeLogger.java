@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs that a member can't be brought up to date, because {@code max-entry-bytes} is too small for an entry that it
- * lacks: at once, and then now and then.
+ * Logs that a member can't catch up because an entry that it needs exceeds {@code max-entry-bytes}. The error is logged
+ * immediately, then repeated at a limited rate.
  */
 public final class EntrySizeLogger {
     private static final Logger LOG = LoggerFactory.getLogger(EntrySizeLogger.class);
@@ -22,8 +22,8 @@ public final class EntrySizeLogger {
     public void onEntryTooLarge(final long nowNs, final int member, final long index, final int payloadBytes) {
         if (tooLarge.permits(nowNs)) {
             LOG.error(
-                    "member {} lacks entry {} of {} bytes, and max-entry-bytes={} does not let it through: set it to what it was, at"
-                            + " least {}, for all members, and restart them one by one{}",
+                    "member {} needs entry {} of {} bytes, which exceeds max-entry-bytes={}: restore the previous"
+                            + " value, at least {}, on all members, and restart them one at a time{}",
                     member,
                     index,
                     payloadBytes,

@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says at each start which ports let in whoever reaches them. */
+/** Warns at startup about ports that accept unauthenticated connections. */
 public final class InsecurePortWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(InsecurePortWarnings.class);
 
@@ -22,14 +22,16 @@ public final class InsecurePortWarnings {
             warnOfPeerPort(config.tls().peers(), peerPort);
             if (clients.anonymous() == AccessPolicy.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
                 LOG.warn(
-                        "anonymous=any: whoever reaches port {} of {} can read the log and change it; take it away when all"
+                        "anonymous=any: anyone who can reach port {} on {} can read and modify the log; remove"
+                                + " this setting once all"
                                 + " clients have a password or a certificate",
                         clientPort,
                         address);
             }
         } else if (clients.anonymous() == AccessPolicy.Anonymous.ANY && !bindAddress.isLoopbackAddress()) {
             LOG.warn(
-                    "neither users nor tls-ca is set: whoever reaches ports {} and {} of {} can read the log and change it;"
+                    "neither users nor tls-ca is set: anyone who can reach ports {} and {} on {} can read and"
+                            + " modify the log;"
                             + " set one of them, or keep both ports inside a trusted network",
                     peerPort,
                     clientPort,
@@ -42,7 +44,8 @@ public final class InsecurePortWarnings {
     private static void warnOfPeerPort(final TlsMode peers, final int port) {
         if (peers != TlsMode.ONLY) {
             LOG.warn(
-                    "tls-peers={}: whoever reaches port {} can take a member's place; only tls-peers=only guards it",
+                    "tls-peers={}: anyone who can reach port {} can impersonate a member; set tls-peers=only to"
+                            + " prevent this",
                     peers == TlsMode.OFF ? "off" : "both",
                     port);
         }

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of a node that listens where only its own machine reaches it, while other members are elsewhere. Debian and
- * Ubuntu write a machine's own name beside 127.0.1.1 in its hosts file, so the same member list means another address
- * there than on all other machines.
+ * Warns if the node listens on a loopback address while other members are on other machines. Debian and Ubuntu map a
+ * machine's own name to 127.0.1.1 in its hosts file, so a name in the member list resolves differently there than on
+ * all other machines.
  */
 public final class LoopbackCheck {
     private static final Logger LOG = LoggerFactory.getLogger(LoopbackCheck.class);
@@ -22,8 +22,8 @@ public final class LoopbackCheck {
     private LoopbackCheck() {}
 
     /**
-     * Looks for the others on a thread of its own, because names may have no address yet. A loopback address in digits
-     * is what the operator wants.
+     * Resolves the other members on a background thread, because their names may not resolve yet. A loopback address
+     * given as an IP literal is taken to be intentional.
      */
     public static void begin(final NodeConfig config, final InetAddress bindAddress) {
         if (!bindAddress.isLoopbackAddress() || HostPort.isAddress(config.bind())) {
@@ -33,8 +33,9 @@ public final class LoopbackCheck {
                 () -> {
                     if (isAnyElsewhere(config)) {
                         LOG.warn(
-                                "no other machine can reach this node: host {}, from {}, is {} on this one; set bind to the"
-                                        + " address that the others have for it, or mend the machine's hosts file",
+                                "no other machine can reach this node: host {}, from {}, resolves to {} here; set"
+                                        + " bind to the address that the other members use for it, or fix this"
+                                        + " machine's hosts file",
                                 config.bind(),
                                 config.bindSource(),
                                 bindAddress.getHostAddress());
@@ -45,7 +46,7 @@ public final class LoopbackCheck {
         thread.start();
     }
 
-    /** Whether a member is on another machine. Waits until the names say so, or all are known. */
+    /** Whether any other member is remote. Blocks until one name resolves to a remote address, or all names resolve. */
     static boolean isAnyElsewhere(final NodeConfig config) {
         while (true) {
             boolean areAllKnown = true;

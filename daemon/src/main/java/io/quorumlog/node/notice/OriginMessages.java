@@ -2,13 +2,13 @@ package io.quorumlog.node.notice;
 
 import io.quorumlog.store.directory.OpenedLog;
 
-/** Why a start believes a data directory of which it can't know that it is no copy. */
+/** Explains why startup trusts a data directory that is, or might be, a copy. */
 public final class OriginMessages {
     private OriginMessages() {}
 
     /**
-     * @param members of the cluster
-     * @return one line; null if there is nothing to say, or {@link BlankStateLogger} says it
+     * @param members the cluster size
+     * @return one line, or null if there is nothing to report or {@link BlankStateLogger} reports it
      */
     public static String of(final OpenedLog opened, final int members) {
         if (opened.recovered().isEmpty()) {
@@ -17,12 +17,13 @@ public final class OriginMessages {
         return switch (opened.origin()) {
             case ITS_OWN -> null;
             case COPY, MIXED ->
-                members > 1 ? null : "data-dir is a copy; it is believed, for a cluster of one has no other member";
+                members > 1 ? null : "data-dir is a copy; it is trusted because this is a single-node cluster";
             case NOT_NOTED ->
-                "data-dir had no file BIRTH, by which a copy is known: it is believed, and has that file from now on";
+                "data-dir had no BIRTH file, which is used to detect copies: the data is trusted, and the file"
+                        + " has been created";
             case BIRTH_UNKNOWN ->
-                "neither the file system nor Java tells when files were born, by which a copy of data-dir is known:"
-                        + " it is believed";
+                "neither the file system nor Java reports file creation times, so a copy of data-dir can't be"
+                        + " detected: the data is trusted";
         };
     }
 }

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs which role the node has and who leads. A node that finds no majority asks for votes several times a second, for
- * as long as it takes. Only the first rounds get a line each, and then one now and then. Changes with a known leader
- * are counted apart, so that the line about the new leader is not left out.
+ * Logs changes of role and leader. The lines are rate-limited, because a node without a majority asks for votes several
+ * times per second indefinitely. Changes with a known leader have a separate limit, so that the line about a new leader
+ * is not suppressed.
  */
 public final class RoleLogger {
     private static final Logger LOG = LoggerFactory.getLogger(RoleLogger.class);
@@ -21,9 +21,9 @@ public final class RoleLogger {
     /** @param leaderId 0 while no leader is known */
     public void onRole(
             final long nowNs, final RoleKind role, final long term, final int leaderId, final String reason) {
-        final LogRateLimiter throttle = leaderId != 0 ? led : leaderless;
-        if (throttle.permits(nowNs)) {
-            LOG.info("{}{}", MemberEvents.roleText(role, term, leaderId, reason), throttle.omitted());
+        final LogRateLimiter limiter = leaderId != 0 ? led : leaderless;
+        if (limiter.permits(nowNs)) {
+            LOG.info("{}{}", MemberEvents.roleText(role, term, leaderId, reason), limiter.omitted());
         }
     }
 }

@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs that a member is too far away for the election timeout, with one that fits. */
+/** Warns that the round-trip time to a member exceeds the election timeout, and suggests a suitable timeout. */
 public final class RoundTripLogger {
     private static final Logger LOG = LoggerFactory.getLogger(RoundTripLogger.class);
-    /** Nobody sets milliseconds one by one. */
+    /** The suggested timeout is rounded up to a multiple of this value. */
     private static final long STEP_MS = 100;
 
     private final int electionTimeoutMs;
@@ -17,12 +17,12 @@ public final class RoundTripLogger {
         this.electionTimeoutMs = electionTimeoutMs;
     }
 
-    public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
-        final long steps = TimeUnit.NANOSECONDS.toMillis(fittingTimeoutNs) / STEP_MS + 1;
+    public void onFarMember(final int member, final long roundTripNs, final long suggestedTimeoutNs) {
+        final long steps = TimeUnit.NANOSECONDS.toMillis(suggestedTimeoutNs) / STEP_MS + 1;
         LOG.warn(
-                "a message to member {} and its answer take {} ms, and election-timeout-ms={} is shorter: it may take long"
-                        + " to elect a leader, or none is elected; set election-timeout-ms={} on all members, and restart"
-                        + " them one by one",
+                "the round trip to member {} takes {} ms, which exceeds election-timeout-ms={}: elections may be"
+                        + " slow or fail; set election-timeout-ms={} on all members, and restart"
+                        + " them one at a time",
                 member,
                 TimeUnit.NANOSECONDS.toMillis(roundTripNs),
                 electionTimeoutMs,

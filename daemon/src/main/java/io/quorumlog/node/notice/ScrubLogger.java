@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the result of verifying the files that the start did not read. If they are damaged, makes the next start read
- * the whole log.
+ * Logs the result of verifying the files that startup did not read. If they are damaged, forces the next startup to
+ * read the whole log.
  *
- * @param members of the cluster
+ * @param members the cluster size
  */
 public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, int members) implements Scrubber.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubLogger.class);
@@ -22,20 +22,21 @@ public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, int members) im
         LOG.info("verified files={} bytes={} ms={}", files, bytes, TimeUnit.NANOSECONDS.toMillis(elapsedNs));
     }
 
-    /** The node goes on, because it serves nothing that is damaged. The operator chooses when to restart it. */
+    /** The node keeps running, because it never serves damaged data. The operator chooses when to restart it. */
     @Override
-    public void onDamage(final DamagedLogException damage, final boolean canBeMadeGood) {
+    public void onDamage(final DamagedLogException damage, final boolean isRepairable) {
         metrics.onDamagedFile();
         LOG.error(
                 "{}{}",
                 opened.verifyAtNextStart(damage),
-                canBeMadeGood
-                        ? " and gets from the leader what is damaged; restart this node when the others are well"
+                isRepairable
+                        ? " and fetches the damaged entries from the leader; restart this node when the other"
+                                + " members are healthy"
                         : ", and will refuse it: " + DamageAdvice.of(members));
     }
 
     @Override
-    public void onGivenUp(final String why) {
-        LOG.error("old files are not verified: {}", why);
+    public void onGivenUp(final String reason) {
+        LOG.error("old log files could not be verified: {}", reason);
     }
 }

@@ -6,24 +6,24 @@ import java.time.Instant;
 import org.agrona.DirectBuffer;
 
 /**
- * An entry as a line for a person: {@code 12@3 2026-11-25T10:00:00.123Z client 5 "hello"}. Of the payload, printable
- * ASCII stays as it is; a backslash and a quote stand behind a backslash; line feed, carriage return and tab are
- * {@code \n}, {@code \r} and {@code \t}; every other byte is {@code \xNN}. Bytes for which the line has no room are
- * counted. One thread.
+ * Formats an entry as a readable line: {@code 12@3 2026-11-25T10:00:00.123Z client 5 "hello"}. Printable ASCII in the
+ * payload is unchanged, except that backslashes and quotes are escaped with a backslash. Line feed, carriage return and
+ * tab become {@code \n}, {@code \r} and {@code \t}, and all other bytes become {@code \xNN}. A truncated payload is
+ * followed by the number of omitted bytes. Not thread-safe.
  */
 final class EntryFormatter {
-    /** Most payload bytes shown, unless all are wanted. Each takes at most four characters of the line. */
+    /** The default limit on the payload bytes shown. Each byte takes at most four characters. */
     static final int MAX_SHOWN_BYTES = 200;
 
     private final int mostShown;
     private final StringBuilder line = new StringBuilder();
 
-    /** @param mostShown how many bytes of a payload have room in the line */
-    EntryFormatter(final int mostShown) {
-        this.mostShown = mostShown;
+    /** @param maxShown the maximum number of payload bytes to show */
+    EntryFormatter(final int maxShown) {
+        this.mostShown = maxShown;
     }
 
-    /** @return valid until the next call; ends with a line feed */
+    /** Returns the line, including its line feed. The result is valid until the next call. */
     CharSequence of(final LogRecord entry, final boolean superseded) {
         line.setLength(0);
         line.append(entry.index()).append('@').append(entry.term()).append(' ');

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The flags that ask for something to be done with a node's data instead of running the node. */
+/** The flags that run an offline task on the data directory instead of starting the node. */
 public final class OfflineFlags {
     public static final String VERIFY = "--verify";
     public static final String DUMP = "--dump";
@@ -19,30 +19,31 @@ public final class OfflineFlags {
 
     public static void addTo(final CommandSpec spec) {
         spec.addOption(OptionSpec.builder(VERIFY)
-                .description("read all data of a node that does not run, say what it holds or what is wrong, and exit;"
-                        + " changes nothing, wants no other setting than data-dir")
+                .description("check all data of a stopped node, print a summary or the damage found, and exit;"
+                        + " read-only, and takes no setting except data-dir")
                 .build());
         spec.addOption(OptionSpec.builder(DUMP)
                 .paramLabel("FROM TO")
                 .hideParamSyntax(true)
                 .arity("2")
                 .type(String[].class)
-                .description("likewise, but print the entries from one index to another, one a line")
+                .description("like --verify, but print the entries from index FROM to index TO, one per line")
                 .build());
         spec.addOption(OptionSpec.builder(WHOLE)
-                .description("with " + DUMP + ": print all of each payload, and not only "
+                .description("with " + DUMP + ": print each payload in full, not just the first "
                         + EntryFormatter.MAX_SHOWN_BYTES + " bytes")
                 .build());
         spec.addOption(OptionSpec.builder(TRUST_COPY)
                 .description(
-                        "say that the data of a node that does not run, a copy, is the newest there is: the node then"
-                                + " counts as if it had never lost any; for when members are lost for good")
+                        "declare that a stopped node's copied data is the newest that exists, so that the member"
+                                + " counts as if it had never lost data; use when members are permanently lost")
                 .build());
     }
 
     /**
-     * @return what is to be done; null if a node is to run
-     * @throws ConfigException names the flag, the value and what is allowed
+     * Returns the requested task, or null if the node should run.
+     *
+     * @throws ConfigException if the flags are invalid; names the flag, its value and what is allowed
      */
     public static OfflineTask read(final CommandLine.ParseResult flags, final Path dataDir) {
         final boolean isVerify = flags.hasMatchedOption(VERIFY);
@@ -50,23 +51,23 @@ public final class OfflineFlags {
         final String[] range = flags.matchedOptionValue(DUMP, null);
         final boolean isWhole = flags.hasMatchedOption(WHOLE);
         if (isWhole && range == null) {
-            throw new ConfigException(WHOLE, "only together with " + DUMP);
+            throw new ConfigException(WHOLE, "can only be used with " + DUMP);
         }
         if (!isVerify && !isTrustCopy && range == null) {
             return null;
         }
         final String task = isTrustCopy ? TRUST_COPY : isVerify ? VERIFY : DUMP;
         if (range != null && !task.equals(DUMP)) {
-            throw new ConfigException(task, "not together with " + DUMP);
+            throw new ConfigException(task, "can't be combined with " + DUMP);
         }
         if (isTrustCopy && isVerify) {
-            throw new ConfigException(TRUST_COPY, "not together with " + VERIFY);
+            throw new ConfigException(TRUST_COPY, "can't be combined with " + VERIFY);
         }
         for (final Setting setting : Setting.values()) {
             if (setting != Setting.DATA_DIR && flags.hasMatchedOption(setting.flag())) {
                 throw new ConfigException(
                         setting.flag(),
-                        "has no meaning with " + task + "; allowed there is " + Setting.DATA_DIR.flag());
+                        "has no meaning with " + task + "; the only setting allowed is " + Setting.DATA_DIR.flag());
             }
         }
         return isTrustCopy
@@ -76,12 +77,12 @@ public final class OfflineFlags {
 
     private static OfflineTask dump(final Path dataDir, final String[] range, final boolean isWhole) {
         if (range.length != 2) {
-            throw new ConfigException(DUMP, "only once, with two indexes");
+            throw new ConfigException(DUMP, "must be given only once, with two indexes");
         }
         final long from = index(range[0]);
         final long to = index(range[1]);
         if (to < from) {
-            throw new ConfigException(DUMP + " " + range[0] + " " + range[1], "must be from the lower to the higher");
+            throw new ConfigException(DUMP + " " + range[0] + " " + range[1], "FROM must not be greater than TO");
         }
         return new OfflineTask.Dump(dataDir, from, to, isWhole);
     }

@@ -15,37 +15,38 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A look at a data directory on which no node runs. It repairs nothing there, and only {@link TrustCopy} changes
- * anything.
+ * A task on the data directory of a stopped node. No task repairs anything, and only {@link TrustCopy} modifies the
+ * directory.
  */
 public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy {
     Path dataDir();
 
     /**
-     * Reads the whole log, whatever is printed, because records behind damage must not be taken for the log's.
+     * Runs the task. It always reads the whole log, because records after a damaged one must not be mistaken for a
+     * valid part of the log.
      *
-     * @param output gets what was found
-     * @throws StorageException if the log is damaged or can't be read, or a node runs on it
-     * @throws IOException if {@code output} takes no more
+     * @param output receives the results
+     * @throws StorageException if the log is damaged, unreadable or in use by a node
+     * @throws IOException if writing to {@code output} fails
      */
     void run(Writer output) throws IOException;
 
-    /** The damage in the words of a start. If a start has begun to repair it, this says so, too. */
+    /** Describes the damage as startup would, and mentions an unfinished repair if there is one. */
     static StorageException damage(final LogSurvey survey, final Path repair) {
         return repair == null || !(survey.damage() instanceof DamagedLogException)
                 ? survey.damage()
                 : new StorageException(
-                        survey.damage().getMessage() + "; a repair was begun in " + repair
-                                + ", and the next start goes on with it",
+                        survey.damage().getMessage() + "; a repair was started in " + repair
+                                + ", and resumes at the next startup",
                         survey.damage());
     }
 
-    /** Prints one thing that was found. */
+    /** Prints one name and value of the report. */
     static void line(final Writer output, final String name, final String value) throws IOException {
         output.write(String.format(Locale.ROOT, "%-18s%s%n", name, value));
     }
 
-    /** Says what a directory holds. */
+    /** Verifies a data directory and summarizes its contents. */
     record Verify(Path dataDir) implements OfflineTask {
         @Override
         public void run(final Writer output) throws IOException {
@@ -63,7 +64,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                     line(
                             output,
                             "at the next start",
-                            "the repair goes on that was begun in " + repair + ": entries behind index "
+                            "resumes the repair started in " + repair + ": entries after index "
                                     + survey.lastIndex() + " will come from the leader");
                 }
                 if (survey.repair() != null) {
@@ -73,7 +74,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                     line(
                             output,
                             "at the next start",
-                            "deleted, for nothing in them is needed: " + String.join(", ", survey.filesToDelete()));
+                            "deletes files that are no longer needed: " + String.join(", ", survey.filesToDelete()));
                 }
                 line(output, "sound", survey.records() + " records, every checksum right");
             }
@@ -138,9 +139,9 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
     }
 
     /**
-     * Prints entries, one a line. Of a damaged log it prints all that is left, and names the gaps.
+     * Prints entries, one per line. For a damaged log, prints all readable entries and reports the gaps.
      *
-     * @param isWhole whether all of each payload is printed
+     * @param isWhole whether payloads are printed in full
      */
     record Dump(Path dataDir, long from, long to, boolean isWhole) implements OfflineTask {
         @Override

@@ -15,8 +15,8 @@ import java.io.Writer;
 import java.nio.file.Path;
 
 /**
- * Makes a copy of a member's directory count as the member's own: a person knows that nobody remembers more. If a start
- * has written down that the member is blank because of the copy, the log now says that it is not.
+ * Marks a copied data directory as the member's own, on the operator's assurance that no newer state exists. If an
+ * earlier startup recorded the member as blank because of the copy, this task clears that flag in the log.
  */
 public record TrustCopy(Path dataDir) implements OfflineTask {
     private static final int SMALLEST_RECORD_BYTES = new PeerLimits(1).maxRecordBytes();
@@ -26,7 +26,7 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
         final NodeIdentity copied = copiedMember();
         OfflineTask.line(output, "data-dir", dataDir.toString());
         if (copied == null) {
-            OfflineTask.line(output, "unchanged", "it is not known to be a copy, and counts already");
+            OfflineTask.line(output, "unchanged", "the directory is not detected as a copy, so it is already trusted");
             return;
         }
         NativeLibrary.extractTo(dataDir);
@@ -38,11 +38,12 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             OfflineTask.line(output, "entries", "up to " + log.lastIndex());
         }
         OfflineTask.line(
-                output, "trusted", "from its next start on, this member votes, leads and counts with this log");
-        OfflineTask.line(output, "beware", "entries that only other members have, or had, may be lost by that");
+                output, "trusted", "after its next start, this member uses this log to vote, lead and count"
+                        + " toward a majority");
+        OfflineTask.line(output, "beware", "entries that only other members have, or had, may be lost as a result");
     }
 
-    /** Whose copy it is; null if it is none. */
+    /** Returns the member whose directory was copied, or null if the directory is not a copy. */
     private NodeIdentity copiedMember() {
         try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
             final LogSurvey survey = LogSurvey.of(directory.files());
@@ -50,14 +51,15 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             if (survey.damage() instanceof DamagedLogException) {
                 throw new StorageException(
                         OfflineTask.damage(survey, repair).getMessage()
-                                + "; the directory can't be trusted before a start has set aside what is damaged",
+                                + "; the directory can't be trusted until the node has been started and has set"
+                                + " the damaged data aside",
                         survey.damage());
             }
             if (survey.damage() != null) {
                 throw survey.damage();
             }
             if (survey.isEmpty()) {
-                throw new StorageException("data directory " + dataDir + ": holds no log that could be trusted");
+                throw new StorageException("data directory " + dataDir + ": contains no log to trust");
             }
             if (repair != null || survey.hasLostEntries()) {
                 throw new StorageException("data directory " + dataDir

@@ -5,9 +5,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The stream to which the logger prints each message, with one {@code println}. Messages repeat text from the network, such
- * as names in certificates. Escaping it here, and not at each call, means that no message can forge a line or control a
- * terminal.
+ * The stream to which the logger prints each message with one {@code println}. Messages can include text from the
+ * network, such as names in certificates. Escaping it here rather than at each call site ensures that no message can
+ * forge a log line or control a terminal.
  */
 final class EscapingPrintStream extends PrintStream {
     EscapingPrintStream(final OutputStream target) {
@@ -21,7 +21,7 @@ final class EscapingPrintStream extends PrintStream {
         write(bytes, 0, bytes.length);
     }
 
-    /** Stack traces come this way. */
+    /** Stack traces are printed through this overload. */
     @Override
     public void println(final Object line) {
         println(String.valueOf(line));

@@ -6,27 +6,28 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process. There is no other way out, except for a signal while there is no node ({@link StopSignal}). A last
- * line goes to stderr, if stderr takes it soon enough. Then the process ends at once, whatever other threads do or
- * hold. Any thread may call; the first call's status and line count.
+ * Ends the process. This is the only exit path, except for a signal that arrives before a node exists
+ * ({@code StopSignal}). It waits briefly for the last line to reach standard error, then halts the JVM regardless of
+ * what other threads are doing or which locks they hold. Thread-safe: the first caller determines the status and the
+ * message.
  *
- * <p>What a node says is a line of its log. What is said to somebody who has just typed a command begins with our name.
+ * <p>A node reports errors as log lines. A command reports them with the prefix {@code quorumlog:}.
  */
 public final class ProcessExit {
-    /** Asked to stop, and done. */
+    /** A requested stop, or a command that succeeded. */
     public static final int STOPPED = 0;
-    /** Can't start, or can't go on. */
+    /** A startup failure or fatal error. */
     public static final int FAILED = 1;
-    /** A setting is wrong. */
+    /** An invalid setting. */
     public static final int WRONG_SETTING = 2;
-    /** What was asked for can't be printed. */
+    /** A command's output could not be written. */
     static final int NO_OUTPUT = 3;
 
     private static final long LINE_TIMEOUT_MS = 500;
     private static final int FRAMES_SHOWN = 6;
     private static final byte[] OUT_OF_MEMORY =
-            "ERROR out of memory; the node ends\n".getBytes(StandardCharsets.US_ASCII);
-    /** Enough to write a line of the log when memory has run out. */
+            "ERROR out of memory; the node is exiting\n".getBytes(StandardCharsets.US_ASCII);
+    /** Enough memory to write one log line after an {@link OutOfMemoryError}. */
     private static final int RESERVE_BYTES = 64 * 1024;
 
     private final StandardError standardError;
@@ -37,13 +38,13 @@ public final class ProcessExit {
         this.standardError = standardError;
     }
 
-    /** Ends the process without a line; does not return. */
+    /** Exits without a message; does not return. */
     public void quietly(final int status) {
         begin();
         finish(status);
     }
 
-    /** Ends a command with a line for whoever typed it; does not return. */
+    /** Prints a command's error message and exits; does not return. */
     public void withLine(final int status, final String line) {
         begin();
         try {
@@ -53,7 +54,7 @@ public final class ProcessExit {
         }
     }
 
-    /** Ends a node that can't start or can't go on, with an error in its log; does not return. */
+    /** Logs a startup failure or fatal error and exits; does not return. */
     public void withError(final String line) {
         begin();
         try {
@@ -63,7 +64,7 @@ public final class ProcessExit {
         }
     }
 
-    /** Ends the process because of an unexpected error; does not return. */
+    /** Logs an unexpected error and exits; does not return. */
     public void withThrowable(final Throwable thrown) {
         begin();
         try {
@@ -72,14 +73,14 @@ public final class ProcessExit {
             }
             log(describe(thrown));
         } catch (final Throwable noMemory) {
-            // The prepared line needs none, and is good enough.
+            // The preallocated line can be written without allocating.
             write(OUT_OF_MEMORY);
         } finally {
             finish(FAILED);
         }
     }
 
-    /** Returns to the first caller only. */
+    /** Returns only for the first caller, and blocks all others forever. */
     private void begin() {
         if (!isEnding.compareAndSet(false, true)) {
             while (true) {
@@ -91,14 +92,14 @@ public final class ProcessExit {
     private void finish(final int status) {
         try {
             standardError.drain(LINE_TIMEOUT_MS);
-        } catch (final Throwable anyway) {
-            // Nothing may keep the process from ending.
+        } catch (final Throwable ignored) {
+            // Nothing may prevent the exit.
         } finally {
             Runtime.getRuntime().halt(status);
         }
     }
 
-    /** The logger is looked for only here: made before the process has set its time zone, it would use another one. */
+    /** Gets the logger lazily, because a logger created before the time zone is set would use the wrong one. */
     private static void log(final String line) {
         LoggerFactory.getLogger(ProcessExit.class).error(oneLine(line));
     }
@@ -107,11 +108,11 @@ public final class ProcessExit {
         standardError.write(line, 0, line.length);
     }
 
-    /** What was thrown and where, innermost frames first, for a line that a developer will want. */
+    /** Describes the exception, its causes and its innermost stack frames in one line, for developers. */
     private static String describe(final Throwable thrown) {
         if (thrown instanceof OutOfMemoryError) {
             return "out of memory" + (thrown.getMessage() == null ? "" : " (" + thrown.getMessage() + ")")
-                    + "; the node ends";
+                    + "; the node is exiting";
         }
         final StringBuilder text = new StringBuilder("internal error: ").append(thrown);
         for (Throwable cause = thrown.getCause(); cause != null; cause = cause.getCause()) {

@@ -10,13 +10,12 @@ import java.util.function.LongConsumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Standard error behind a queue of bounded size, which a thread of its own empties. So a pipe that is closed, or that
- * nobody reads, holds up that thread only. Writes that find no room are dropped, and their number is reported when
- * there is room again.
+ * Buffers standard error in a bounded queue that a dedicated thread drains, so that a closed or unread pipe blocks only
+ * that thread. Writes that do not fit are dropped, and their number is reported once there is room again.
  *
- * <p>It replaces {@code System.err} and {@code System.out} for the whole process, because a queue in the logging alone
- * is not enough: libraries flush both streams when they are loaded, and would wait for the lock of a thread that is
- * stuck in a write. Any thread may write; a call costs a copy of the bytes.
+ * <p>This stream replaces {@code System.err} and {@code System.out} for the whole process. A queue in the logger alone
+ * is not enough: libraries flush both streams when they load, and would wait for the lock held by a thread that is
+ * blocked in a write. Thread-safe; each write copies its bytes.
  */
 public final class StandardError extends OutputStream {
     private static final int CAPACITY_BYTES = 64 * 1024;
@@ -24,16 +23,16 @@ public final class StandardError extends OutputStream {
     private static final int PIECE_BYTES = 4 * 1024;
 
     private final byte[] queue = new byte[CAPACITY_BYTES];
-    private long written; // bytes ever put in; guarded by this, like the next two
-    private long taken; // bytes ever passed on to the system
-    private long dropped; // writes that found no room since the last report
+    private long written; // total bytes enqueued; guarded by this, like the next two
+    private long taken; // total bytes written to the target
+    private long dropped; // writes dropped since the last report
 
     private final OutputStream target;
     private final LongConsumer onLost;
 
     /**
-     * @param target may block or fail, which affects only the thread that is made here
-     * @param onLost is told how many writes were lost, once there is room to say so
+     * @param target may block or fail, which affects only the writer thread
+     * @param onLost receives the number of dropped writes, once the queue has room for a report
      */
     StandardError(final OutputStream target, final LongConsumer onLost) {
         this.target = target;
@@ -43,12 +42,12 @@ public final class StandardError extends OutputStream {
         writer.start();
     }
 
-    /** Puts a new one in place of {@code System.err} and {@code System.out}. */
+    /** Creates an instance that replaces {@code System.err} and {@code System.out}. */
     public static StandardError install() {
         final StandardError standardError = new StandardError(
                 new FileOutputStream(FileDescriptor.err),
                 lost -> LoggerFactory.getLogger(StandardError.class)
-                        .warn("nobody read standard error; lines lost: {}", lost));
+                        .warn("standard error was not being read; lines lost: {}", lost));
         final PrintStream stream = new EscapingPrintStream(standardError);
         System.setErr(stream);
         System.setOut(stream);
@@ -60,7 +59,7 @@ public final class StandardError extends OutputStream {
         write(new byte[] {(byte) b}, 0, 1);
     }
 
-    /** Takes all or nothing. */
+    /** Enqueues all the bytes, or drops them all if they do not fit. */
     @Override
     public synchronized void write(final byte[] bytes, final int offset, final int length) {
         if (length > CAPACITY_BYTES - (written - taken)) {
@@ -74,7 +73,7 @@ public final class StandardError extends OutputStream {
         notifyAll();
     }
 
-    /** Waits until the system has taken all that was written, or the time is over. */
+    /** Waits until the queue is empty or the timeout expires. */
     synchronized void drain(final long timeoutMs) throws InterruptedException {
         final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         long leftMs = timeoutMs;
@@ -85,14 +84,14 @@ public final class StandardError extends OutputStream {
     }
 
     private void passOn() {
-        final byte[] piece = new byte[PIECE_BYTES];
+        final byte[] chunk = new byte[PIECE_BYTES];
         try {
             while (true) {
-                final int length = peek(piece);
+                final int length = peek(chunk);
                 try {
-                    target.write(piece, 0, length);
-                } catch (final IOException nobodyReads) {
-                    // There is nowhere else to say so.
+                    target.write(chunk, 0, length);
+                } catch (final IOException ignored) {
+                    // There is nowhere else to report the failure.
                 }
                 final long lost = takeLost(length);
                 if (lost > 0) {
@@ -100,25 +99,25 @@ public final class StandardError extends OutputStream {
                 }
                 remove(length);
             }
-        } catch (final InterruptedException nobodyInterrupts) {
+        } catch (final InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized int peek(final byte[] piece) throws InterruptedException {
+    private synchronized int peek(final byte[] chunk) throws InterruptedException {
         while (taken == written) {
             wait();
         }
-        final int length = (int) Math.min(written - taken, piece.length);
+        final int length = (int) Math.min(written - taken, chunk.length);
         for (int i = 0; i < length; i++) {
-            piece[i] = queue[(int) (taken + i) & MASK];
+            chunk[i] = queue[(int) (taken + i) & MASK];
         }
         return length;
     }
 
-    /** Writes to be reported as lost: none while there is more in the queue than what was just passed on. */
-    private synchronized long takeLost(final int passedOn) {
-        final long lost = taken + passedOn == written ? dropped : 0;
+    /** Returns and resets the number of dropped writes, or returns 0 if the queue holds more than the last chunk. */
+    private synchronized long takeLost(final int chunkLength) {
+        final long lost = taken + chunkLength == written ? dropped : 0;
         dropped -= lost;
         return lost;
     }

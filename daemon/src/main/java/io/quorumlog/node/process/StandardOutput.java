@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where a command prints what it was asked for. A node prints nothing here: its log is standard error. */
+/** Writes a command's result to standard output. A running node prints nothing there; it logs to standard error. */
 public final class StandardOutput {
     private static final int FILE_TYPE = 0170000;
     private static final int PIPE = 0010000;
@@ -18,13 +18,13 @@ public final class StandardOutput {
 
     private StandardOutput() {}
 
-    /** What prints. */
+    /** Produces a command's output. */
     public interface Printer {
         void print(Writer output) throws IOException;
     }
 
-    /** Prints, and ends the process if not all can be written; then it does not return. */
-    public static void print(final Printer printer, final ProcessExit end) {
+    /** Runs the printer, and exits the process if the output can't be written completely. */
+    public static void print(final Printer printer, final ProcessExit exit) {
         final Writer output = new BufferedWriter(
                 new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8));
         try {
@@ -35,13 +35,13 @@ public final class StandardOutput {
             }
         } catch (final IOException e) {
             if (isPipe()) {
-                end.quietly(ProcessExit.NO_OUTPUT); // whoever read has read enough
+                exit.quietly(ProcessExit.NO_OUTPUT); // the reader closed the pipe, as head does
             }
-            end.withLine(ProcessExit.NO_OUTPUT, "standard output can't be written: " + e.getMessage());
+            exit.withLine(ProcessExit.NO_OUTPUT, "standard output can't be written: " + e.getMessage());
         }
     }
 
-    /** By what it is, for the system says in its own language what is wrong. */
+    /** Checks the file type, because the operating system's error messages are localized. */
     private static boolean isPipe() {
         try {
             final int type = (int) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode") & FILE_TYPE;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads renewed certificates, and warns before one expires. Its thread reads the files every five seconds, so it does not
- * matter how they were replaced. Invalid files change nothing, and are reported once.
+ * Reloads renewed certificates, and warns before one expires. A background thread rereads the files every five seconds,
+ * so it does not matter how they were replaced. Invalid files are ignored, and reported once.
  */
 public final class CertificateWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatcher.class);
@@ -77,23 +77,23 @@ public final class CertificateWatcher {
                 context.warnings().forEach(LOG::warn);
             }
         } catch (final IOException e) {
-            LOG.warn("{}; new connections go on with the old certificates", e.getMessage());
+            LOG.warn("{}; new connections still use the old certificates", e.getMessage());
         }
         context.expiries().forEach(expiry -> warnIfDue(expiry, now));
     }
 
-    /** Once per day, and at the moment of the expiry. */
+    /** Warns once per day, and again as soon as the certificate has expired. */
     private void warnIfDue(final CertificateExpiry expiry, final Instant now) {
         final Instant last = warned.getOrDefault(expiry, Instant.MIN);
         final boolean hasExpired = now.isAfter(expiry.notAfter());
-        final boolean isNews = hasExpired && !last.isAfter(expiry.notAfter());
-        if (now.isBefore(expiry.warnFrom()) || !isNews && last.isAfter(now.minus(PAUSE_OF_WARNINGS))) {
+        final boolean hasJustExpired = hasExpired && !last.isAfter(expiry.notAfter());
+        if (now.isBefore(expiry.warnFrom()) || !hasJustExpired && last.isAfter(now.minus(PAUSE_OF_WARNINGS))) {
             return;
         }
         warned.put(expiry, now);
         if (hasExpired) {
             LOG.error(
-                    "{} has expired on {}: new TLS connections fail until you replace it",
+                    "{} expired on {}: new TLS connections fail until you replace it",
                     expiry.name(),
                     expiry.notAfter());
         } else {

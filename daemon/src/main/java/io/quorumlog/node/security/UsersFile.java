@@ -21,11 +21,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file of users, a line each: name, rank, and how he is known. That is the SHA-256 of his password, of two passwords
- * while one is being changed, or {@code certificate}.
+ * Parses the users file. Each line has a name, a role and credentials. The credentials are the SHA-256 hash of a
+ * password, two hashes during a password change, or the word {@code certificate}.
  *
- * <p>Messages name file and line. They repeat no word that may be a password which somebody has typed where its hash
- * belongs.
+ * <p>Error messages name the file and line. They never quote a word that could be a plaintext password entered instead
+ * of its hash.
  */
 final class UsersFile {
     static final int MAX_BYTES = 1 << 20;
@@ -33,14 +33,16 @@ final class UsersFile {
     private static final int MOST_PASSWORDS = 2;
     private static final int HASH_DIGITS = 64;
     private static final String CERTIFICATE = "certificate";
-    /** What {@code sha256sum} prints behind the hash of its input. */
+    /** The file name that {@code sha256sum} prints after the hash of its standard input. */
     private static final String STANDARD_INPUT = "-";
 
     private static final String WHAT_TO_DO =
-            "; put there what this prints: printf %s \"$password\" | sha256sum; or the word " + CERTIFICATE;
+            "; use the output of: printf %s \"$password\" | sha256sum; or the word " + CERTIFICATE;
     private static final String MARK = "\uFEFF";
     private static final Pattern BLANKS = Pattern.compile("[\\p{Zs}\t]+");
-    /** A name with a space, as in a certificate for a person. Quotes around other names are part of them. */
+    /**
+     * A quoted name that contains a space, as in a personal certificate. Quotes around any other name are part of it.
+     */
     private static final Pattern QUOTED_NAME = Pattern.compile("[ \\t]*\"([^\" ]+ [^\"]*)\"(?=[ \\t])");
 
     private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
@@ -56,7 +58,7 @@ final class UsersFile {
         this.path = path;
     }
 
-    /** @throws ConfigException names the file and, if it can be read, the line */
+    /** @throws ConfigException if the file is unreadable or invalid; names the file and any invalid line */
     static Users read(final Path path) {
         final byte[] bytes;
         try (InputStream in = Files.newInputStream(path)) {
@@ -67,14 +69,14 @@ final class UsersFile {
         return new UsersFile(path).parse(bytes);
     }
 
-    /** The setting and its value, with which every message begins. */
+    /** Returns the setting and its value, which is the prefix of every message. */
     static String name(final Path path) {
         return Setting.USERS.settingName() + "=" + ConfigException.echo(path.toString());
     }
 
     private Users parse(final byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new ConfigException(name(path), "is no file of users: it has more than " + MAX_BYTES + " bytes");
+            throw new ConfigException(name(path), "is too large for a users file: it has more than " + MAX_BYTES + " bytes");
         }
         final String text = text(bytes);
         for (final String each : text.substring(text.startsWith(MARK) ? 1 : 0).split("\r\n|\n|\r", -1)) {
@@ -88,7 +90,7 @@ final class UsersFile {
         for (final byte b : bytes) {
             if (b == 0) {
                 throw new ConfigException(
-                        name(path), "is no text, or in UTF-16, as Windows writes it; save it as UTF-8");
+                        name(path), "is binary or UTF-16, which some Windows tools write; save it as UTF-8");
             }
         }
         try {
@@ -97,7 +99,7 @@ final class UsersFile {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (final CharacterCodingException e) {
-            throw new ConfigException(name(path), "is not in UTF-8; save it as that");
+            throw new ConfigException(name(path), "is not valid UTF-8; save it as UTF-8");
         }
     }
 
@@ -119,38 +121,38 @@ final class UsersFile {
         if (words.isEmpty()) {
             return;
         }
-        final Permission rank = words.size() < 2 ? null : RANKS.get(words.get(1));
-        if (rank == null) {
+        final Permission permission = words.size() < 2 ? null : RANKS.get(words.get(1));
+        if (permission == null) {
             throw wrong("the second word must be read, append or admin, as in: app append " + CERTIFICATE);
         }
-        // A line with a rank begins with a name, which may be shown.
+        // The role is valid, so the first word is a name and is safe to show.
         final String name = words.get(0);
         if (name.codePoints().anyMatch(UsersFile::isHidden)) {
             throw wrong(
-                    "the name " + ConfigException.echo(name) + " holds a character that can't be seen; type it anew");
+                    "the name " + ConfigException.echo(name) + " contains an invisible character; retype it");
         }
-        final Integer before = lines.putIfAbsent(name, line);
-        if (before != null) {
-            throw wrong("user " + ConfigException.echo(name) + " stands in line " + before
-                    + " already; a second password goes behind the first one, into the same line");
+        final Integer previousLine = lines.putIfAbsent(name, line);
+        if (previousLine != null) {
+            throw wrong("user " + ConfigException.echo(name) + " is already defined on line " + previousLine
+                    + "; put a second password after the first one, on the same line");
         }
-        users.put(name, user(name, rank, words.subList(2, words.size())));
+        users.put(name, user(name, permission, words.subList(2, words.size())));
     }
 
-    /** A byte-order mark comes into the middle of a file that was put together from two. */
+    /** Concatenating two files can leave a byte-order mark in the middle. */
     private static boolean isHidden(final int character) {
         return Character.isISOControl(character) || Character.getType(character) == Character.FORMAT;
     }
 
-    private Users.User user(final String name, final Permission rank, final List<String> proofs) {
+    private Users.User user(final String name, final Permission permission, final List<String> credentials) {
         final List<String> passwords = new ArrayList<>();
         boolean hasCertificate = false;
-        for (int i = 0; i < proofs.size(); i++) {
-            final String proof = proofs.get(i);
-            if (proof.equals(CERTIFICATE)) {
+        for (int i = 0; i < credentials.size(); i++) {
+            final String credential = credentials.get(i);
+            if (credential.equals(CERTIFICATE)) {
                 hasCertificate = true;
-            } else if (i == 0 || !proof.equals(STANDARD_INPUT)) {
-                passwords.add(hash(name, proof));
+            } else if (i == 0 || !credential.equals(STANDARD_INPUT)) {
+                passwords.add(hash(name, credential));
             }
         }
         if (passwords.size() > MOST_PASSWORDS) {
@@ -160,15 +162,15 @@ final class UsersFile {
         if (passwords.isEmpty() && !hasCertificate) {
             throw wrong("user " + ConfigException.echo(name) + " has no password" + WHAT_TO_DO);
         }
-        return new Users.User(name, rank, passwords, hasCertificate);
+        return new Users.User(name, permission, passwords, hasCertificate);
     }
 
     private String hash(final String name, final String word) {
         final boolean isHex = HEX.matcher(word).matches();
         if (!isHex || word.length() != HASH_DIGITS) {
             final String rule = isHex ? HASH_DIGITS + " digits, not " + word.length() : "hexadecimal digits only";
-            throw wrong("what stands for the password of user " + ConfigException.echo(name)
-                    + " is no SHA-256, which has " + rule + WHAT_TO_DO);
+            throw wrong("the password field of user " + ConfigException.echo(name)
+                    + " is not a SHA-256 hash, which has " + rule + WHAT_TO_DO);
         }
         final String hash = word.toLowerCase(Locale.ROOT);
         if (hash.equals(Users.hash(new byte[0]))) {

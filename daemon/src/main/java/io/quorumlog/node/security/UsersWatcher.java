@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is served on the client port, as the file of users says it now. A thread of its own reads the file every two
- * seconds: so it does not matter how it was changed, and whether it is a link that leads elsewhere now. A file that is
- * wrong changes nothing, and is reported once.
+ * Keeps the client port's access policy in sync with the users file. A background thread rereads the file every two
+ * seconds, so it does not matter whether the file was edited or replaced, or is a symlink with a new target. An invalid
+ * file is ignored, and reported once.
  */
 public final class UsersWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(UsersWatcher.class);
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** What a look at the file has found: one of the two is null. */
+    /** The result of reading the file. Exactly one component is null. */
     private record Found(Users users, String problem) {}
 
     private final NodeConfig.Clients clients;
@@ -26,7 +26,7 @@ public final class UsersWatcher {
     private Found seen;
     private Found taken;
 
-    /** @throws ConfigException if the file is wrong, or nobody could log in */
+    /** @throws ConfigException if the file is invalid, or no client could log in */
     UsersWatcher(final NodeConfig.Clients clients) {
         this.clients = clients;
         taken = new Found(clients.users() == null ? null : readUsers(), null);
@@ -35,21 +35,21 @@ public final class UsersWatcher {
     }
 
     /**
-     * Reads the file, if there is one, and goes on to watch it.
+     * Reads the users file, if one is configured, and starts to watch it.
      *
-     * @throws ConfigException if the file is wrong, or nobody could log in
+     * @throws ConfigException if the file is invalid, or no client could log in
      */
     public static UsersWatcher begin(final NodeConfig.Clients clients) {
-        final UsersWatcher watch = new UsersWatcher(clients);
+        final UsersWatcher watcher = new UsersWatcher(clients);
         if (clients.users() != null) {
-            final Thread thread = new Thread(watch::run, "users");
+            final Thread thread = new Thread(watcher::run, "users");
             thread.setDaemon(true);
             thread.start();
         }
-        return watch;
+        return watcher;
     }
 
-    /** Any thread. */
+    /** Returns the current policy. Thread-safe. */
     public AccessPolicy guard() {
         return guard;
     }
@@ -61,7 +61,7 @@ public final class UsersWatcher {
         }
     }
 
-    /** Takes what the file says if it said the same the last time: before that it may have been written only in part. */
+    /** Applies a change only after two consecutive reads agree, because the file may be partially written. */
     void look() {
         final Found found = find();
         final boolean isSteady = found.equals(seen);
@@ -71,7 +71,7 @@ public final class UsersWatcher {
         }
         taken = found;
         if (found.problem() != null) {
-            LOG.warn("{}; the users stay as they were", found.problem());
+            LOG.warn("{}; the previous users remain in effect", found.problem());
         } else if (!found.users().equals(guard.users())) {
             guard = guardOf(found.users());
             LOG.info(
@@ -95,10 +95,10 @@ public final class UsersWatcher {
             throw new ConfigException(
                     UsersFile.name(clients.users()),
                     users.byName().isEmpty()
-                            ? "holds no user, so nobody could log in; a line is: name, read or append or admin, and the"
-                                    + " SHA-256 of the password"
-                            : "nobody could log in: all users are known by certificates, which takes tls-ca, and"
-                                    + " tls-clients=both or only");
+                            ? "contains no users, so no client could log in; each line needs a name, a role"
+                                    + " (read, append or admin) and the SHA-256 hash of the password"
+                            : "no client could log in: all users authenticate by certificate, which requires"
+                                    + " tls-ca and tls-clients=both or only");
         }
         return users;
     }

@@ -40,14 +40,14 @@ final class UnknownVariablesTest {
     })
     void aMistypedSettingIsNamedWithTheOneThatWasMeant(final String typed, final String meant) {
         assertEquals(
-                List.of(typed + " is no setting, and changes nothing; did you mean " + meant + "?"),
+                List.of(typed + " is not a setting and is ignored; did you mean " + meant + "?"),
                 UnknownVariables.in(Map.of(typed, "x")));
     }
 
     @Test
     void oneThatIsLikeNoSettingIsNamed() {
         assertEquals(
-                List.of("QUORUMLOG_PORT is no setting, and changes nothing; --help lists all settings"),
+                List.of("QUORUMLOG_PORT is not a setting and is ignored; --help lists all settings"),
                 UnknownVariables.in(Map.of("QUORUMLOG_PORT", "6500")));
     }
 

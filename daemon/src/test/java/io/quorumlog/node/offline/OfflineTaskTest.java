@@ -144,7 +144,7 @@ final class OfflineTaskTest {
                 + "19700101-000003R.cq4 ";
         final String before = run(new OfflineTask.Verify(trimmed));
         assertTrue(before.contains(entries), before);
-        final String deleted = "\nat the next start deleted, for nothing in them is needed: 19700101-000001R.cq4,"
+        final String deleted = "\nat the next start deletes files that are no longer needed: 19700101-000001R.cq4,"
                 + " 19700101-000002R.cq4\n";
         assertTrue(before.contains(deleted), before);
 
@@ -238,7 +238,7 @@ final class OfflineTaskTest {
         damage(data.resolve(NAME));
         final Path partial = data.resolve("damaged-1.partial");
         Files.createDirectory(partial);
-        final String begun = "a repair was begun in " + partial + ", and the next start goes on with it";
+        final String begun = "a repair was started in " + partial + ", and resumes at the next startup";
         assertTrue(assertThrows(StorageException.class, () -> run(new OfflineTask.Verify(data)))
                 .getMessage()
                 .endsWith("had been on disk; " + begun));
@@ -255,8 +255,8 @@ final class OfflineTaskTest {
         final String repaired = run(new OfflineTask.Verify(data));
 
         assertTrue(
-                cut.contains("\nat the next start the repair goes on that was begun in " + partial
-                        + ": entries behind index 3 will come from the leader\nsound"),
+                cut.contains("\nat the next start resumes the repair started in " + partial
+                        + ": entries after index 3 will come from the leader\nsound"),
                 cut);
         assertTrue(cut.contains("\nblank             yes, it lost entries\n"), cut);
         assertFalse(repaired.contains("at the next start"), repaired);

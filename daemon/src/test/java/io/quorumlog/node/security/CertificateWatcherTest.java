@@ -34,7 +34,7 @@ final class CertificateWatcherTest {
 
         final Instant end = now.plus(Duration.ofDays(90));
         assertEquals(1, linesOf(watch, end.minusSeconds(600)).size());
-        assertTrue(linesOf(watch, end.plusSeconds(600)).get(0).startsWith("tls-cert has expired on "));
+        assertTrue(linesOf(watch, end.plusSeconds(600)).get(0).startsWith("tls-cert expired on "));
     }
 
     @Test

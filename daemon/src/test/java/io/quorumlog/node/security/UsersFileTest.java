@@ -95,14 +95,14 @@ final class UsersFileTest {
             app write ONE                   | the second word must be read, append or admin
             app Append ONE                  | the second word must be read, append or admin
             app ONE                         | the second word must be read, append or admin
-            app append                      | user app has no password; put there what this prints: printf %s "$password"
-            app append ONE0                 | what stands for the password of user app is no SHA-256, which has 64 digits, not 65; put there
-            app append 0123456789abcdef     | what stands for the password of user app is no SHA-256, which has 64 digits, not 16
-            app append certificat           | what stands for the password of user app is no SHA-256, which has hexadecimal digits only; put there
+            app append                      | user app has no password; use the output of: printf %s "$password"
+            app append ONE0                 | the password field of user app is not a SHA-256 hash, which has 64 digits, not 65; use the output of
+            app append 0123456789abcdef     | the password field of user app is not a SHA-256 hash, which has 64 digits, not 16
+            app append certificat           | the password field of user app is not a SHA-256 hash, which has hexadecimal digits only; use the output of
             app append ONE TWO ONE          | user app has 3 passwords; at most 2 are valid at a time
             app append EMPTY                | the password of user app is empty
-            ops read TWO                    | user ops stands in line 1 already; a second password goes behind the first one, into the same line
-            ap\u200bp read TWO              | the name ap\u200bp holds a character that can't be seen; type it anew
+            ops read TWO                    | user ops is already defined on line 1; put a second password after the first one, on the same line
+            ap\u200bp read TWO              | the name ap\u200bp contains an invisible character; retype it
             """)
     void wrongLineIsNamedWithItsCause(final String line, final String expected) throws IOException {
         final String hashed = line.replace("ONE", ONE).replace("TWO", TWO).replace("EMPTY", Users.hash(new byte[0]));
@@ -126,11 +126,11 @@ final class UsersFileTest {
     @Test
     void fileThatIsNoTextInUtf8IsNamedWithWhatItIs() throws IOException {
         assertEquals(
-                ": is no text, or in UTF-16, as Windows writes it; save it as UTF-8",
+                ": is binary or UTF-16, which some Windows tools write; save it as UTF-8",
                 refusal("\ufeffapp read " + ONE, UTF_16LE));
-        assertEquals(": is not in UTF-8; save it as that", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
+        assertEquals(": is not valid UTF-8; save it as UTF-8", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
         assertEquals(
-                ": is no file of users: it has more than 1048576 bytes", refusal("#".repeat(1 << 20) + "\n", UTF_8));
+                ": is too large for a users file: it has more than 1048576 bytes", refusal("#".repeat(1 << 20) + "\n", UTF_8));
     }
 
     @Test

@@ -115,10 +115,10 @@ final class UsersWatcherTest {
         assertSame(guard, watch.guard());
         final List<String> lines = logged.lines();
         assertEquals(3, lines.size(), lines::toString);
-        assertTrue(lines.get(0).contains(", line 1: what stands for the password of user app"), lines.get(0));
-        assertTrue(lines.get(1).contains(": holds no user, so nobody could log in"), lines.get(1));
+        assertTrue(lines.get(0).contains(", line 1: the password field of user app"), lines.get(0));
+        assertTrue(lines.get(1).contains(": contains no users, so no client could log in"), lines.get(1));
         assertTrue(lines.get(2).contains(": can't be read: no such file"), lines.get(2));
-        assertTrue(lines.stream().allMatch(line -> line.endsWith("; the users stay as they were")), lines::toString);
+        assertTrue(lines.stream().allMatch(line -> line.endsWith("; the previous users remain in effect")), lines::toString);
         write("app read " + HASH);
         lookTwice(watch);
         assertNotSame(guard, watch.guard());
@@ -150,15 +150,15 @@ final class UsersWatcherTest {
         write("# nobody yet");
         assertEquals(
                 "users=" + file
-                        + ": holds no user, so nobody could log in; a line is: name, read or append or admin, and"
-                        + " the SHA-256 of the password",
+                        + ": contains no users, so no client could log in; each line needs a name, a role (read,"
+                        + " append or admin) and the SHA-256 hash of the password",
                 assertThrows(ConfigException.class, this::watch).getMessage());
         assertEquals(Set.of(), names(watch(AccessPolicy.Anonymous.LOCAL)));
 
         write("ops admin certificate");
         assertEquals(
-                "users=" + file + ": nobody could log in: all users are known by certificates, which takes tls-ca, and"
-                        + " tls-clients=both or only",
+                "users=" + file + ": no client could log in: all users authenticate by certificate, which"
+                        + " requires tls-ca and tls-clients=both or only",
                 assertThrows(ConfigException.class, this::watch).getMessage());
         assertEquals(Set.of("ops"), names(watch(AccessPolicy.Anonymous.ANY)));
     }
