@@ -38,26 +38,26 @@ async function append(entry) {
 /** Waits until a node leads, and returns its id. @param {string} answering */
 async function leader(answering) {
     await page.locator('#facts', {hasText: answering}).waitFor();
-    return Number(/Node (\d) leads/.exec(await page.locator('#headline').textContent() ?? '')?.[1]);
+    return Number(/Node (\d) is the leader/.exec(await page.locator('#headline').textContent() ?? '')?.[1]);
 }
 
-const old = await leader('3 of 3 answer');
+const old = await leader('3 of 3 reachable');
 for (const entry of ENTRIES) {
     await append(entry);
 }
 page = await open(); // as if somebody else had appended those
-await leader('3 of 3 answer');
+await leader('3 of 3 reachable');
 await append('hello');
 await page.locator('.mine .yes').nth(2).waitFor();
 await page.screenshot({path: file('console')});
 
 await page.getByRole('button', {name: `Kill node ${old}`, exact: true}).click();
-await leader('2 of 3 answer');
+await leader('2 of 3 reachable');
 await page.getByRole('button', {name: 'Watch it in slow motion'}).click();
 await page.locator('#step-list button', {hasText: /Node.\d votes for node/}).first().click();
 await page.locator('#stage').screenshot({path: file('election')});
 await page.keyboard.press('Escape');
 await page.getByRole('button', {name: `Restart node ${old}`, exact: true}).first().click();
-await leader('3 of 3 answer');
+await leader('3 of 3 reachable');
 await browser.close();
 execFileSync('pngquant', ['--force', '--ext', '.png', '--strip', file('console'), file('election')]);

@@ -1,4 +1,4 @@
-/** The Java library of quorumlog. */
+/** The Java client library for quorumlog. */
 module io.quorumlog.client {
     requires static io.quorumlog.tls; // only where a program wants TLS
 

@@ -32,11 +32,11 @@ const newest = events => told(events, [1, 2, 3]).split('\n\n').at(-1);
 test('an election begins with what has happened to the leader', () => {
     assert.equal(newest(election(0)), `term 8: node 1 instead of 2 in 11.0 ms
            1 2 3 
-        0  f*L f  Node 1 has lost node 2: the connection broke
+        0  f*L f  Node 1 lost its connection to node 2
       100  p*L f  Node 1 is pre-candidate, term 7: the leader's connection broke  [1?3 3+1]
       500  C*L f  Node 1 is candidate, term 8: pre-votes 1,3 of 3
       510  C*L f  Node 1 votes for itself, term 8  [1?3]
-     4000  C . f* Node 3 has lost node 2: the connection broke
+     4000  C . f* Node 3 lost its connection to node 2
      4010  C . f* Node 3 is follower, term 8: a later term
      4020  C . f* Node 3 votes for node 1, term 8  [3+1]
      7000  L*. f  Node 1 is leader, term 8: votes 1,3 of 3  [1!3]

@@ -1,9 +1,9 @@
 package io.quorumlog.client;
 
 /**
- * The nodes refuse this client, or what it asks for: it has no password, a wrong one, or too low a rank. Or no connection
- * can be trusted: a certificate has expired, say, or one end speaks TLS and the other does not. The message has the reason.
- * Nothing was changed, and to repeat the call is of no use before somebody changes a password, a certificate or a setting.
+ * Thrown when authentication, authorization or TLS fails. For example, the password is missing or wrong, the user's
+ * role does not permit the request, a certificate has expired, or only one side uses TLS. The message gives the reason.
+ * Nothing was changed, and retrying will not help until a password, a certificate or a setting is corrected.
  */
 public final class AccessException extends ServerErrorException {
     private static final long serialVersionUID = 1L;

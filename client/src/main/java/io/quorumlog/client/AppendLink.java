@@ -180,7 +180,7 @@ final class AppendLink {
         }
         AppendCall call = unanswered.poll();
         if (call == null || call.endPosition > writtenPosition) {
-            throw new IOException("an answer came before the question");
+            throw new IOException("sent a reply before the request was complete");
         }
         answeredPosition = call.endPosition;
         window.onAnswer(call.frame.length, call.sentNs, waitingSinceNs);

@@ -221,7 +221,7 @@ final class AppendPipeline implements Runnable {
         } else if (reply instanceof Reply.Failure failure) {
             onFailure(call, failure);
         } else {
-            fail(call, new UncertainException("a node's reply to an append is no index"));
+            fail(call, new UncertainException("unexpected reply to an append: expected an index"));
         }
     }
 
@@ -284,7 +284,7 @@ final class AppendPipeline implements Runnable {
 
     private void expire(Deque<AppendCall> unsent, long nowNs) {
         while (!unsent.isEmpty() && endNs(unsent.peek()) - nowNs <= 0) {
-            fail(unsent.poll(), new UnavailableException("no leader took the append in time" + finder.because()));
+            fail(unsent.poll(), new UnavailableException("no leader accepted the append in time" + finder.because()));
         }
     }
 
@@ -429,7 +429,7 @@ final class AppendPipeline implements Runnable {
         if (!inFlight.isEmpty() || !returned.isEmpty()) { // The caller may not look at the futures any more.
             LOG.log(
                     Level.WARNING,
-                    "{0}: {1} appends were not sent, and of {2} it is uncertain whether they are in the log",
+                    "{0}: {1} appends were not sent, and {2} may or may not be in the log",
                     reason,
                     returned.size(),
                     inFlight.size());

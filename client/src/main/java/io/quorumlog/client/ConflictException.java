@@ -1,6 +1,6 @@
 package io.quorumlog.client;
 
-/** The condition of {@link QuorumLogClient#appendIf} did not hold: nothing was appended. */
+/** Thrown when the condition of {@link QuorumLogClient#appendIf} is not met. Nothing was appended. */
 public final class ConflictException extends QuorumLogException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class ConflictException extends QuorumLogException {
         this.last = last;
     }
 
-    /** Index of the log's last client entry when the condition was checked; 0 if the log was empty. */
+    /** Returns the index of the last client entry when the condition was checked, or 0 if the log was empty. */
     public long last() {
         return last;
     }

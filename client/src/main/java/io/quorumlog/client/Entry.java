@@ -3,13 +3,14 @@ package io.quorumlog.client;
 import java.util.Arrays;
 
 /**
- * An entry of the log.
+ * An entry in the log.
  *
- * @param index position in the log, from 1, strictly increasing. There are gaps, because Raft's own entries take an
- *     index, too.
- * @param term the Raft term in which it was appended.
- * @param timestampMs the leader's clock when it accepted the entry, milliseconds since the Unix epoch; never decreases.
- * @param payload the bytes, not copied.
+ * @param index the position in the log. Indexes start at 1 and strictly increase, but have gaps because internal
+ *     entries also use indexes.
+ * @param term the Raft term in which the entry was appended.
+ * @param timestampMs the leader's time when it accepted the entry, in milliseconds since the Unix epoch. Timestamps
+ *     never decrease.
+ * @param payload the entry's bytes; the array is not copied.
  */
 public record Entry(long index, long term, long timestampMs, byte[] payload) {
     @Override

@@ -57,7 +57,7 @@ final class InflightRoom {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(line.endNs(deadlineNs) - System.nanoTime());
                 if (!mayWait || leftMs <= 0) {
                     throw new UnavailableException(
-                            usedBytes.get() + " bytes of appends are in flight: no room for more");
+                            usedBytes.get() + " bytes of appends are in flight: maxInflightBytes is reached");
                 }
                 wait(leftMs);
             }

@@ -1,9 +1,9 @@
 package io.quorumlog.client;
 
 /**
- * The member that leads.
+ * The cluster's leader.
  *
- * @param id its id in the cluster, 1 to 65535.
- * @param clientAddress {@code host:port} for clients, as {@link QuorumLogClient.Builder#servers} takes it.
+ * @param id the member ID, 1 to 65535.
+ * @param clientAddress the {@code host:port} for clients, in the format of {@link QuorumLogClient.Builder#servers}.
  */
 public record Leader(int id, String clientAddress) {}

@@ -188,7 +188,7 @@ final class LeaderFinder {
             connection.greet(deadlineNs);
             String clusterId = connection.clusterId();
             if (!cluster.includes(address, clusterId)) {
-                throw new IOException("belongs to another cluster, of id " + clusterId + ", not " + cluster.id());
+                throw new IOException("belongs to another cluster, with ID " + clusterId + " instead of " + cluster.id());
             }
             learnMembers(connection.status());
             return connection;
@@ -276,7 +276,7 @@ final class LeaderFinder {
         connection.close();
         ServerAddress other = believed(connection.status().get("leader_address"));
         onNamed(other);
-        answered(address, other == null ? "knows no leader" : "says that " + other + " leads");
+        answered(address, other == null ? "reports no leader" : "reports " + other + " as the leader");
         if (other != null && !isSuspectNow(other)) {
             toAsk.addFirst(other);
         }

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Reads the log as it grows: each committed entry once, in order, from whichever node serves. One thread reads; any
- * thread may close it.
+ * Reads the log as it grows, and returns each committed entry once, in order, from any available node. Only one thread
+ * may read from a tail, but any thread may close it.
  *
  * <pre>{@code
  * try (LogTail tail = log.tail(0)) {
@@ -38,11 +38,12 @@ import java.util.stream.StreamSupport;
  * }
  * }</pre>
  *
- * <p>It asks with READ and a short BLOCK rather than with TAIL. So it learns within two seconds that a node is dead,
- * has vanished, or is cut off from the leader. It then goes on at another node, behind the last entry that it has
- * handed out. It holds at most one READ's reply, 4 MiB.
+ * <p>The tail polls with READ and a short BLOCK instead of using TAIL, so it detects within two seconds that a node has
+ * crashed, is unreachable, or is partitioned from the leader. It then resumes on another node, after the last entry
+ * that it returned. It buffers at most one READ reply, which is up to 4 MiB.
  *
- * <p>On every new connection it first reads that last entry again, and stops if the log holds another one there.
+ * <p>On every new connection, the tail first reads that last entry again, and stops if the log holds a different entry
+ * at that index.
  */
 public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private static final int BATCH = 1000;
@@ -90,39 +91,43 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         lastTimestampMs = after.timestampMs();
     }
 
-    /** The last entry that was handed out. Store it to resume with {@link QuorumLogClient#tailAfter(Position)}. */
+    /**
+     * Returns the position of the last entry returned. Store it to resume with
+     * {@link QuorumLogClient#tailAfter(Position)}.
+     */
     public Position checkpoint() {
         return new Position(clusterId, Math.max(0, position - 1), lastTerm, lastTerm == 0 ? 0 : lastTimestampMs);
     }
 
     /**
-     * Index from which the next entry is looked for: behind the last one that was handed out. A tail from 0 is at 1
-     * until a node has said where the log begins.
+     * Returns the next index to read, which follows the last entry returned. A tail opened at 0 reports 1 until it has
+     * learned the log's first index.
      */
     public long position() {
         return Math.max(1, position);
     }
 
     /**
-     * The id of the cluster whose log this is, to be kept together with a {@link #position}. Empty while no node has
-     * named one.
+     * Returns the ID of the cluster that this tail reads from, to be stored together with {@link #position}. It is
+     * empty until a node has reported it.
      */
     public String clusterId() {
         return clusterId;
     }
 
     /**
-     * The next entry, or null if none came within the timeout.
+     * Returns the next entry, or null if none arrives within the timeout.
      *
-     * @param timeout how long to wait. 0 or less gives an entry only if it was fetched already, and asks no node.
-     * @throws UnavailableException if all nodes have been asked in vain for a second longer than the client's timeout,
-     *     the thread is interrupted (its status stays set), or the tail is closed. Unless it is closed, another call goes on
-     *     where this one ended.
+     * @param timeout how long to wait. With 0 or less, the call returns only an entry that is already buffered, and
+     *     does not contact a node.
+     * @throws UnavailableException if no node could serve the tail for the client's timeout plus one second, the thread
+     *     is interrupted (its interrupt status remains set), or the tail is closed. Unless the tail is closed, the next
+     *     call resumes at the same position.
      * @throws HistoryChangedException if the cluster was restored from a backup or replaced, and its log does not
      *     continue what this tail has read.
-     * @throws TrimmedException if entries from {@link #position} on are trimmed. They don't come back: whoever accepts
-     *     the gap goes on with another tail, from {@link TrimmedException#first} on.
-     * @throws ServerErrorException if a node refuses to read; another call asks again.
+     * @throws TrimmedException if the entry at {@link #position} has been trimmed. To skip the gap, open a new tail at
+     *     {@link TrimmedException#first}.
+     * @throws ServerErrorException if a node rejects the read; the next call retries.
      */
     public Entry next(Duration timeout) {
         if (!await(Deadlines.after(timeout))) {
@@ -137,8 +142,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     }
 
     /**
-     * The entries from {@link #position} on. {@code hasNext} waits for the next one, and is false only when the tail is
-     * closed. While the tail is open, both methods throw what {@link #next} throws, and may be called again after that.
+     * Returns an iterator over the entries from {@link #position} onward. {@code hasNext} blocks until an entry is
+     * available, and returns false only when the tail is closed. While the tail is open, both iterator methods throw
+     * the same exceptions as {@link #next}, and can be called again afterward.
      */
     @Override
     public Iterator<Entry> iterator() {
@@ -165,13 +171,13 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         };
     }
 
-    /** The same entries as those of {@link #iterator}, as a sequential stream, which ends when the tail is closed. */
+    /** Returns the entries of {@link #iterator} as a sequential stream, which ends when the tail is closed. */
     public Stream<Entry> stream() {
         int traits = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(), traits), false);
     }
 
-    /** Closes the tail, from any thread. A thread that waits for an entry stops waiting. */
+    /** Closes the tail and wakes a thread that is waiting for an entry. Any thread may call this method. */
     @Override
     public void close() {
         closed = true;
@@ -262,7 +268,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         waitedNs = 0;
         if (silentNs > timeoutNs + SLICE_NS) {
             silentNs = 0;
-            throw new UnavailableException("no node answers" + finder.because());
+            throw new UnavailableException("no node is responding" + finder.because());
         }
     }
 
@@ -307,7 +313,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         if (verifying) {
             checkLength(leader);
         } else if (Replies.leader(leader).isEmpty()) {
-            finder.suspect(connection.address(), "knows no leader");
+            finder.suspect(connection.address(), "reports no leader");
             dropConnection();
         } else if (position == 0) {
             position = 1; // The log is empty. Asked for this index, a node says where it begins.
@@ -321,7 +327,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         if (last instanceof Reply.Failure failure) {
             ServerAddress leader = Replies.isNotLeader(last) ? Replies.leaderAddress(failure) : null;
             if (leader == null) {
-                finder.suspect(connection.address(), "knows no leader");
+                finder.suspect(connection.address(), "reports no leader");
             } else {
                 finder.leaderIs(leader);
             }
@@ -370,7 +376,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             }
             long expected = fetched.isEmpty() ? position : fetched.peekLast().index() + 1;
             if (entry.index() < expected) {
-                throw new IOException("sent entry " + entry.index() + " where " + expected + " or later was asked for");
+                throw new IOException("sent entry " + entry.index() + ", but " + expected + " or later was requested");
             }
             fetched.add(entry);
             verifying = false;
@@ -448,8 +454,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         if (!clusterId.isEmpty() && !clusterId.equals(id) && position > 1) {
             String last = connection.status().getOrDefault("last_index", "");
             dropConnection();
-            throw new HistoryChangedException("the cluster was set up anew, and its log ends at entry " + last
-                    + ": entry " + position + ", which comes next here, belongs to the old one, " + clusterId);
+            throw new HistoryChangedException("the cluster was re-created, and its log ends at entry " + last
+                    + ": the tail's next entry, " + position + ", belongs to the old cluster " + clusterId);
         }
 
         clusterId = id;

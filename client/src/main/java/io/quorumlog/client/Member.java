@@ -1,11 +1,11 @@
 package io.quorumlog.client;
 
 /**
- * One of the cluster's members, as a node sees it.
+ * A member of the cluster, as reported by one node.
  *
- * @param id its id, 1 to 65535.
- * @param peerAddress {@code host:port} for the other members.
- * @param clientAddress {@code host:port} for clients.
- * @param role {@code leader}, {@code follower}, … as far as the node that was asked knows.
+ * @param id the member ID, 1 to 65535.
+ * @param peerAddress the {@code host:port} for peer connections.
+ * @param clientAddress the {@code host:port} for clients.
+ * @param role the Raft role according to the reporting node, such as {@code leader} or {@code follower}.
  */
 public record Member(int id, String peerAddress, String clientAddress, String role) {}

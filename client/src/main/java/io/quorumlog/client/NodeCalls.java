@@ -36,10 +36,10 @@ final class NodeCalls implements AutoCloseable {
             try {
                 reply = exchange(connection, frame, repeatable ? rounds.attemptNs() : Deadlines.NEVER_NS, time, rounds);
             } catch (UnavailableException e) {
-                throw repeatable ? e : new UncertainException("interrupted, so it may or may not happen");
+                throw repeatable ? e : new UncertainException("interrupted, so the request may or may not take effect");
             }
             if (reply == null && !repeatable) {
-                throw new UncertainException("no answer, so it may or may not happen" + finder.because());
+                throw new UncertainException("no reply, so the request may or may not take effect" + finder.because());
             }
             if (reply != null) {
                 rounds.answered();

@@ -6,13 +6,14 @@ import java.util.regex.Pattern;
 
 /**
  * A consumer's position: the last entry that it has processed. An index alone is not enough to resume from, because
- * after a restore from a backup the same index holds another entry. Store {@link #toString()}, and resume with
+ * after a restore from a backup the same index may hold a different entry. Store {@link #toString()}, and resume with
  * {@link #parse} and {@link QuorumLogClient#tailAfter(Position)}.
  *
- * @param clusterId empty if it is not known.
- * @param index of the entry; 0 for the start of the log.
- * @param term of the entry; 0 if it is not known. Then only the cluster ID and the length of the log are verified.
- * @param timestampMs of the entry.
+ * @param clusterId the cluster ID; empty if it is unknown.
+ * @param index the entry's index; 0 for the start of the log.
+ * @param term the entry's term; 0 if it is unknown, in which case only the cluster ID and the length of the log are
+ *     verified.
+ * @param timestampMs the entry's timestamp.
  */
 public record Position(String clusterId, long index, long term, long timestampMs) {
     private static final String NO_CLUSTER = "-";

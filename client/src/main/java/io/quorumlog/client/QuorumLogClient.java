@@ -22,29 +22,30 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 /**
- * A client of a quorumlog cluster. Thread-safe; one for a whole program is enough.
+ * A client for a quorumlog cluster. It is thread-safe, and one instance is enough for a whole application.
  *
- * <p>The client finds the leader by itself and follows it when it changes. It repeats a request that certainly was not
- * carried out, all within one timeout a call. It never repeats an append whose outcome is unknown: such a call ends in
- * an {@link UncertainException}. If the nodes refuse the client itself, a call ends in an {@link AccessException} at once.
+ * <p>The client discovers the leader and follows it through failovers. It retries requests that are known not to have
+ * been executed, within one timeout per call. It never retries an append whose outcome is unknown, and throws an
+ * {@link UncertainException} instead. If the nodes deny the client access, a call fails immediately with an
+ * {@link AccessException}.
  *
- * <p>Calls that ask a node block until it answers, except {@link #appendAsync} and {@link #appendIfAsync}. They may be
- * interrupted. An interrupted call throws an {@link UncertainException} if an append or a transfer was under way, else
- * an {@link UnavailableException}, and the thread's interrupt status stays set. On the client's own thread, calls that
- * block throw an {@link IllegalStateException} and send nothing.
+ * <p>Calls that contact a node block until the node replies, except for {@link #appendAsync} and
+ * {@link #appendIfAsync}. Blocking calls can be interrupted. An interrupted call throws an {@link UncertainException}
+ * if an append or a transfer was in flight, and otherwise an {@link UnavailableException}. The thread's interrupt
+ * status remains set. On the client's I/O thread, blocking calls throw an {@link IllegalStateException} and send
+ * nothing.
  *
- * <p>All appends, blocking or not, share one connection to the leader. They keep the order of their calls as long as
- * the leader does not change. Futures are completed on the client's own thread, so the actions that depend on them must
- * not block.
+ * <p>All appends, blocking or not, share one connection to the leader. They are appended in call order as long as the
+ * leader does not change. Futures are completed on the client's I/O thread, so their callbacks must not block.
  */
 public final class QuorumLogClient implements AutoCloseable {
-    /** Largest payload that any node can be set to accept, in bytes. */
+    /** The largest payload that a node can be configured to accept, in bytes. */
     public static final int MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
 
-    /** Nodes that a client asks first unless others are set: the three of {@code scripts/cluster start}. */
+    /** The default nodes to contact first: the three that {@code scripts/cluster start} starts. */
     public static final String DEFAULT_SERVERS = "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502";
 
-    /** Longest time that a call takes unless set otherwise: 5 s. */
+    /** The default timeout of a call: 5 seconds. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     private final LeaderFinder finder;
@@ -60,22 +61,22 @@ public final class QuorumLogClient implements AutoCloseable {
         try {
             this.pipeline = new AppendPipeline(finder, callTime, builder.maxInflightBytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("no selector", e);
+            throw new UncheckedIOException("can't open a selector", e);
         }
     }
 
     /**
-     * Makes a client with the {@link Builder}'s defaults. It connects when it has something to do.
+     * Creates a client with the {@link Builder}'s defaults. The client connects on first use.
      *
-     * @param servers as for {@link Builder#servers}.
-     * @throws IllegalArgumentException if the list is wrong; the message names the mistake.
-     * @throws UncheckedIOException if the process has no file descriptor left.
+     * @param servers the nodes to contact first; see {@link Builder#servers}.
+     * @throws IllegalArgumentException if the list is invalid; the message gives the reason.
+     * @throws UncheckedIOException if the process has run out of file descriptors.
      */
     public static QuorumLogClient connect(String servers) {
         return builder().servers(servers).build();
     }
 
-    /** A builder, for programs that set more than the servers. */
+    /** Returns a builder for configuring timeouts, authentication and TLS. */
     public static Builder builder() {
         return new Builder();
     }
@@ -83,49 +84,48 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Appends an entry and waits until it is committed.
      *
-     * @param payload of 0 to {@link #MAX_PAYLOAD_BYTES} bytes; the nodes may be set to take fewer.
+     * @param payload 0 to {@link #MAX_PAYLOAD_BYTES} bytes; the nodes may be configured with a lower limit.
      * @return the entry's index.
-     * @throws UncertainException if the entry may or may not be in the log: no answer came in time, or the call was
-     *     interrupted meanwhile. All other exceptions mean that it is not in the log, and will not be.
+     * @throws UncertainException if the entry may or may not be in the log, because no reply arrived in time or the
+     *     call was interrupted. Any other exception guarantees that the entry is not in the log and never will be.
      * @throws TooBigException if the payload is larger than the nodes accept.
-     * @throws UnavailableException if no leader took the entry within the timeout, there was no room for it (see
-     *     {@link #appendAsync}), or the client is closed.
-     * @throws ServerErrorException if the leader refuses the entry for another reason.
+     * @throws UnavailableException if no leader accepted the entry within the timeout, too many bytes were in flight
+     *     (see {@link #appendAsync}), or the client is closed.
+     * @throws ServerErrorException if the leader rejects the entry for another reason.
      */
     public long append(byte[] payload) {
         return submitAndWait(Requests.append(checkedPayload(payload)));
     }
 
     /**
-     * Like {@link #append}, but only if the log's last client entry has index {@code last}.
+     * Like {@link #append}, but appends only if the log's last client entry has index {@code last}.
      *
-     * @param last 0 or more; 0 means that the log must be empty.
-     * @throws ConflictException if the last client entry has another index. Nothing was appended.
+     * @param last 0 or greater; 0 means that the log must be empty.
+     * @throws ConflictException if the last client entry has a different index. Nothing was appended.
      */
     public long appendIf(long last, byte[] payload) {
         return submitAndWait(Requests.appendIf(last, checkedPayload(payload)));
     }
 
     /**
-     * Appends an entry without waiting until it is committed. While more than {@link Builder#maxInflightBytes} are in
-     * flight, the call waits for room, within the timeout; on the client's own thread it does not wait.
+     * Appends an entry without waiting for it to be committed. While more than {@link Builder#maxInflightBytes} are in
+     * flight, the call blocks until there is capacity, up to the timeout. It never blocks on the client's I/O thread.
      *
-     * @param payload as for {@link #append}; copied before the call returns.
-     * @return completed within the timeout, with the index, or exceptionally with what {@link #append} throws. To
-     *     cancel it does not take the append back.
-     * @throws TooBigException if no node could accept it.
-     * @throws UnavailableException if there was no room for it, the wait for room was interrupted, or the client is
-     *     closed.
+     * @param payload see {@link #append}; it is copied before the call returns.
+     * @return a future that completes within the timeout, with the index or with an exception that {@link #append}
+     *     would throw. Cancelling the future does not cancel the append.
+     * @throws TooBigException if the payload exceeds {@link #MAX_PAYLOAD_BYTES}.
+     * @throws UnavailableException if no capacity became available, the wait was interrupted, or the client is closed.
      */
     public CompletableFuture<Long> appendAsync(byte[] payload) {
         return pipeline.submit(Requests.append(checkedPayload(payload)));
     }
 
     /**
-     * Like {@link #appendIf}, but does not wait until the entry is committed, as {@link #appendAsync}. Entries are
-     * appended, and conditions checked, in the order of the calls.
+     * Combines {@link #appendIf} and {@link #appendAsync}: appends conditionally, without waiting for the commit.
+     * Conditions are checked, and entries appended, in call order.
      *
-     * @return completed with the index, or exceptionally with what {@link #appendIf} throws.
+     * @return a future that completes with the index, or with an exception that {@link #appendIf} would throw.
      */
     public CompletableFuture<Long> appendIfAsync(long last, byte[] payload) {
         return pipeline.submit(Requests.appendIf(last, checkedPayload(payload)));
@@ -133,24 +133,27 @@ public final class QuorumLogClient implements AutoCloseable {
 
     /**
      * Reads committed entries with an index of at least {@code from}, oldest first. The list is empty if the node that
-     * answers knows of none yet. That node may be a follower that lags behind; {@link #last} says how far the log goes.
+     * replies has no such entries yet. That node may be a lagging follower; use {@link #last} to find the end of the
+     * log.
      *
-     * @param from 0 or more; 0 means from the first entry there is.
-     * @param count 1 or more.
-     * @return at most {@code count} entries. There are fewer if they would exceed 4 MiB together, or if the line
-     *     carries no more in time.
-     * @throws TrimmedException if the entry at {@code from} is trimmed.
-     * @throws UnavailableException if no node answered within the timeout, or the client is closed.
-     * @throws ServerErrorException if a node refuses, for example because {@code from} or {@code count} is too small.
+     * @param from 0 or greater; 0 means the oldest remaining entry.
+     * @param count 1 or greater.
+     * @return at most {@code count} entries. Fewer are returned if their total size would exceed 4 MiB, or if the
+     *     network is too slow to deliver them in time.
+     * @throws TrimmedException if the entry at {@code from} has been trimmed.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if a node rejects the request, for example because {@code from} or {@code count} is
+     *     too small.
      */
     public List<Entry> read(long from, int count) {
         return read(from, count, 0);
     }
 
     /**
-     * Like {@link #read(long, int)}, but waits for the first entry, in addition to the timeout.
+     * Like {@link #read(long, int)}, but waits for the first entry. The wait is added to the timeout.
      *
-     * @param blockMs how long to wait, in milliseconds. 0 or less: not at all, while 0 means for ever in the protocol.
+     * @param blockMs how long to wait, in milliseconds. With 0 or less the call does not wait, unlike the protocol's
+     *     {@code BLOCK 0}, which waits indefinitely.
      */
     public List<Entry> read(long from, int count, long blockMs) {
         long endNs = Deadlines.after(Duration.ofMillis(blockMs));
@@ -180,60 +183,59 @@ public final class QuorumLogClient implements AutoCloseable {
         }
         long last = last();
         if (from > last + 1) {
-            throw new UnavailableException("the cluster was set up anew, and its log ends at entry " + last + ": entry "
-                    + from + " belongs to the old one");
+            throw new UnavailableException("the cluster was re-created, and its log ends at entry " + last + ": entry "
+                    + from + " belongs to the old cluster");
         }
     }
 
     /**
-     * Index of the last committed client entry; 0 if there is none. A majority of the members confirms it during the
-     * call.
+     * Returns the index of the last committed client entry, or 0 if there is none. A majority of the members confirms
+     * the result during the call.
      *
-     * @throws UnavailableException if no leader answered within the timeout, or the client is closed.
-     * @throws ServerErrorException if the node's reply does not have the expected form.
+     * @throws UnavailableException if no leader replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if the node's reply is malformed.
      */
     public long last() {
         return Replies.number(calls().leader(Requests.LAST, true));
     }
 
     /**
-     * What a node says of itself: the keys of STATUS and their values, in order. The leader is asked, if it is known
-     * and answers; otherwise another node.
+     * Returns a node's STATUS keys and values, in order. The client queries the leader if it is known and reachable,
+     * and otherwise another node.
      *
-     * @throws UnavailableException if no node answered within the timeout, or the client is closed.
-     * @throws ServerErrorException if the node's reply does not have the expected form.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if the node's reply is malformed.
      */
     public Map<String, String> status() {
         return Replies.status(calls().any(Requests.STATUS));
     }
 
     /**
-     * The leader, as far as the node that is asked knows; empty if it knows of none.
+     * Returns the leader according to the node that replies, or an empty result if that node knows of no leader.
      *
-     * @throws UnavailableException if no node answered within the timeout, or the client is closed.
-     * @throws ServerErrorException if the node's reply does not have the expected form.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if the node's reply is malformed.
      */
     public Optional<Leader> leader() {
         return Replies.leader(calls().any(Requests.LEADER));
     }
 
     /**
-     * The cluster's members, as a node sees them.
+     * Returns the cluster's members according to the node that replies.
      *
-     * @throws UnavailableException if no node answered within the timeout, or the client is closed.
-     * @throws ServerErrorException if the node's reply does not have the expected form.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if the node's reply is malformed.
      */
     public List<Member> members() {
         return Replies.members(calls().any(Requests.MEMBERS));
     }
 
     /**
-     * Hands the leadership to another member, and returns when that member leads.
+     * Transfers leadership to another member, and returns once that member is the leader.
      *
-     * @param memberId 1 to 65535; the leader's own id does nothing.
-     * @throws ServerErrorException if the member can't take over, or there is no such member.
-     * @throws UncertainException if no answer came, or the call was interrupted meanwhile: the transfer may or may not
-     *     happen.
+     * @param memberId 1 to 65535; the current leader's ID has no effect.
+     * @throws ServerErrorException if the member does not exist or can't take over.
+     * @throws UncertainException if no reply arrived or the call was interrupted. The transfer may or may not happen.
      * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
      */
     public void transfer(int memberId) {
@@ -241,20 +243,21 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Drops the oldest entries: those below an index. To repeat the call does no harm.
+     * Deletes all entries below an index. The call is idempotent.
      *
-     * @param index 1 or more; at most one above the last committed entry, which drops them all.
-     * @return index from which on there are entries, which is higher if more was trimmed before.
-     * @throws ServerErrorException if the leader refuses, for example because not all members can trim yet.
-     * @throws UncertainException if no answer came, or the call was interrupted meanwhile: the entries may or may not be
-     *     dropped.
+     * @param index 1 or greater, and at most the index of the last committed entry plus 1, which deletes all entries.
+     * @return the log's first index, which is greater than {@code index} if the log was already trimmed further.
+     * @throws ServerErrorException if the leader rejects the request, for example because not all members support
+     *     trimming yet.
+     * @throws UncertainException if no reply arrived or the call was interrupted. The entries may or may not be
+     *     deleted.
      * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
      */
     public long trim(long index) {
         return Replies.number(calls().leader(Requests.of("TRIM", Long.toString(index)), false));
     }
 
-    /** Sends any command, its words as UTF-8: see {@link #command(byte[][])}. */
+    /** Sends an arbitrary command with its words encoded as UTF-8; see {@link #command(byte[][])}. */
     public Reply command(String... words) {
         byte[][] arguments = new byte[words.length][];
         for (int i = 0; i < words.length; i++) {
@@ -264,18 +267,19 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Sends any command but APPEND, APPENDIF and TAIL, which have methods of their own, and those that change what a
-     * connection does, which are answered with an error here. The command goes to the leader
-     * if one is known, else to any node. If a node answers NOTLEADER, the leader is asked; after NOLEADER the command
-     * is repeated. It may be sent more than once: if a connection breaks, or if the answer takes longer than a second
-     * or so, as for a READ that blocks.
+     * Sends an arbitrary command, except for APPEND, APPENDIF and TAIL, which have their own methods. Commands that
+     * change the state of a connection are not sent, and return an error reply.
      *
-     * @param arguments the command's word, and its arguments.
+     * <p>The command goes to the leader if it is known, and otherwise to any node. The client follows NOTLEADER
+     * redirects and retries after NOLEADER. The command may be sent more than once if a connection breaks or if the
+     * reply takes longer than about a second, as with a blocking READ.
+     *
+     * @param arguments the command name, followed by its arguments.
      * @return the node's reply; an error reply is returned, not thrown.
-     * @throws IllegalArgumentException if it is one of those three.
-     * @throws AccessException if the nodes don't serve this client at all.
-     * @throws UnavailableException if no node answered within the timeout, or the client is closed. Unlike elsewhere, a
-     *     node may have carried the command out.
+     * @throws IllegalArgumentException if the command is APPEND, APPENDIF or TAIL.
+     * @throws AccessException if the nodes deny this client all access.
+     * @throws UnavailableException if no node replied within the timeout, or the client is closed. Unlike with other
+     *     methods, a node may have executed the command.
      */
     public Reply command(byte[]... arguments) {
         String word = new String(arguments[0], StandardCharsets.UTF_8).toUpperCase(Locale.ROOT);
@@ -284,7 +288,7 @@ public final class QuorumLogClient implements AutoCloseable {
             case "TAIL" -> throw new IllegalArgumentException("TAIL: use tail");
             case "AUTH", "HELLO", "MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH", "SUBSCRIBE", "PSUBSCRIBE" -> {
                 return new Reply.Failure(
-                        "ERR " + word + " concerns a connection, and this client has several: nothing was sent");
+                        "ERR " + word + " applies to a single connection, but this client uses several: nothing was sent");
             }
             default -> {
                 return calls().any(Requests.of(arguments));
@@ -293,17 +297,18 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Reads the log from an index on, and goes on as it grows. An index below 1 means from the first entry there is.
-     * Returns at once: the tail connects when it is asked for an entry. The client may be closed before the tail.
+     * Opens a tail, which reads the log from an index and follows it as it grows. An index below 1 means the oldest
+     * remaining entry. This method returns immediately, and the tail connects when the first entry is requested. The
+     * tail remains usable after the client is closed.
      */
     public LogTail tail(long from) {
         return new LogTail(finder, callTime.timeoutNs(), from);
     }
 
     /**
-     * Gives every committed entry from an index on to a listener, one after the other. The listener has a thread of its
-     * own, a daemon, which does not keep the program alive. The subscription goes on by itself when nodes fail and come
-     * back. It ends if the entry that comes next is trimmed. The client may be closed before it.
+     * Delivers every committed entry from an index onward to a listener, one at a time. The listener runs on its own
+     * daemon thread, which does not keep the JVM alive. The subscription resumes automatically after node failures, and
+     * ends if the next entry has been trimmed. It keeps running after the client is closed.
      */
     public Subscription tail(long from, TailListener listener) {
         return new Subscription(tail(from), listener);
@@ -323,11 +328,12 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
-     * Takes no more appends, and waits up to a second for those under way. After that, appends that were not sent end
-     * in an {@link UnavailableException}, those in flight in an {@link UncertainException}, and a warning is logged.
-     * Other calls that are under way may still take their time, and later ones are refused. Tails go on.
+     * Stops accepting appends, and waits up to one second for pending ones. After that, unsent appends fail with an
+     * {@link UnavailableException}, appends in flight fail with an {@link UncertainException}, and a warning is logged.
+     * Other calls in progress may run until their timeout, and new calls are rejected. Tails are not affected.
      *
-     * <p>May be called from any thread; on the client's own thread it does not wait. A second call does nothing.
+     * <p>This method can be called from any thread, but does not wait on the client's I/O thread. Calling it again has
+     * no effect.
      */
     @Override
     public void close() {
@@ -338,7 +344,7 @@ public final class QuorumLogClient implements AutoCloseable {
 
     private static byte[] checkedPayload(byte[] payload) {
         if (payload.length > MAX_PAYLOAD_BYTES) {
-            throw new TooBigException(payload.length + " bytes: no node accepts more than " + MAX_PAYLOAD_BYTES);
+            throw new TooBigException("the payload of " + payload.length + " bytes exceeds the maximum of " + MAX_PAYLOAD_BYTES);
         }
         return payload;
     }
@@ -373,11 +379,11 @@ public final class QuorumLogClient implements AutoCloseable {
 
     private void checkMayBlock() {
         if (pipeline.isOwnThread()) {
-            throw new IllegalStateException("a blocking call on the client's own thread would delay all appends");
+            throw new IllegalStateException("blocking calls are not allowed on the client's I/O thread: they would delay all appends");
         }
     }
 
-    /** Sets up a client. Used by one thread at a time; may build several clients. */
+    /** Configures and creates clients. A builder is not thread-safe, but it can be reused. */
     public static final class Builder {
         private static final long DEFAULT_MAX_INFLIGHT_BYTES = 16L * 1024 * 1024;
 
@@ -394,10 +400,11 @@ public final class QuorumLogClient implements AutoCloseable {
         private Builder() {}
 
         /**
-         * Nodes to ask first; {@link QuorumLogClient#DEFAULT_SERVERS} unless set. The client finds the others itself.
+         * Sets the nodes to contact first; the client discovers the others. The default is
+         * {@link QuorumLogClient#DEFAULT_SERVERS}.
          *
-         * @param list {@code host:port} separated by commas, IPv6 in brackets; at least one.
-         * @throws IllegalArgumentException if the list is wrong; the message names the mistake.
+         * @param list one or more {@code host:port} addresses separated by commas, with IPv6 addresses in brackets.
+         * @throws IllegalArgumentException if the list is invalid; the message gives the reason.
          */
         public Builder servers(String list) {
             servers = ServerAddress.parseList(list);
@@ -405,14 +412,14 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Longest time that a call takes, whatever happens; {@link QuorumLogClient#DEFAULT_TIMEOUT} unless set. The
-         * time for which a read is told to wait comes on top.
+         * Sets the maximum duration of a call. The default is {@link QuorumLogClient#DEFAULT_TIMEOUT}. The wait time of
+         * a blocking read is added to it.
          *
-         * @throws IllegalArgumentException if it is not more than 0.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Builder timeout(Duration timeout) {
             if (timeout.isNegative() || timeout.isZero()) {
-                throw new IllegalArgumentException("timeout " + timeout + ": must be more than 0");
+                throw new IllegalArgumentException("timeout " + timeout + ": must be greater than 0");
             }
             this.timeout = timeout;
             timeoutIsOfIdleness = false;
@@ -420,11 +427,11 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Replaces {@link #timeout}. A call ends when nothing has moved between client and nodes for this long, and may
-         * take any time while something moves. For programs that must get through over a slow line, such as one that
-         * loads a file.
+         * Sets an idle timeout, which replaces {@link #timeout}. A call fails when no data has been exchanged with the
+         * nodes for this long, and has no time limit while it makes progress. Use this for work that must complete over
+         * a slow network, such as importing a file.
          *
-         * @throws IllegalArgumentException if it is not more than 0.
+         * @throws IllegalArgumentException if the timeout is not positive.
          */
         public Builder idleTimeout(Duration timeout) {
             timeout(timeout);
@@ -433,11 +440,11 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Most bytes of appends in flight; 16 MiB unless set. Each append counts 1 KiB more than its bytes, so the
-         * default is some 16,000 small ones. The last of them must be answered within the timeout, too. An append that
-         * is larger than this goes alone.
+         * Limits the total size of appends in flight. The default is 16 MiB. Each append counts as its size plus 1 KiB,
+         * so the default allows about 16,000 small appends. The timeout also applies to the last append in the queue.
+         * An append that exceeds the limit is sent on its own.
          *
-         * @throws IllegalArgumentException if it is less than 1.
+         * @throws IllegalArgumentException if the limit is less than 1.
          */
         public Builder maxInflightBytes(long maxInflightBytes) {
             if (maxInflightBytes < 1) {
@@ -448,8 +455,8 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Who the client is, for nodes that have users. The client says so on each connection. A node that refuses it
-         * is left out as long as others serve; if none does, calls end in an {@link AccessException}.
+         * Sets the user name and password with which the client authenticates each connection. A node that rejects them
+         * is skipped as long as other nodes accept them. If none does, calls fail with an {@link AccessException}.
          *
          * @throws IllegalArgumentException if the name or the password is null or empty.
          */
@@ -459,8 +466,8 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Logs in as the user {@code default}, as Redis clients do that have only a password. If a node refuses the
-         * password but serves this client anyway, anonymously or by its certificate, the client continues.
+         * Authenticates as the user {@code default}, like a Redis client that has only a password. If a node rejects
+         * the password but serves this client anyway, anonymously or based on its certificate, the client continues.
          *
          * @throws IllegalArgumentException if the password is null or empty.
          */
@@ -470,10 +477,11 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Speaks TLS with nodes whose certificates are signed by one of these, and are for the hosts by which the client
-         * calls the nodes. The file is read again when it changes, for connections that begin then.
+         * Enables TLS and trusts the CA certificates in a file. A node's certificate must be issued by one of these
+         * CAs, and must match the host that the client connects to. The file is reloaded for new connections when it
+         * changes.
          *
-         * @param file certificates in PEM.
+         * @param file CA certificates in PEM format.
          */
         public Builder tlsCa(Path file) {
             tlsCa = file;
@@ -481,12 +489,12 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Speaks TLS, and is known by a certificate. The files are read again when they change, so that a certificate
-         * is renewed without a restart. Without {@link #tlsCa}, the nodes' certificates must be signed by somebody whom
-         * Java trusts.
+         * Enables TLS and presents a client certificate. The files are reloaded when they change, so the certificate
+         * can be renewed without a restart. Without {@link #tlsCa}, the nodes' certificates are verified against Java's
+         * default trust store.
          *
-         * @param cert the certificate in PEM, behind it those that lead to its signer.
-         * @param key its key in PEM, not encrypted.
+         * @param cert the certificate in PEM format, followed by any intermediate certificates.
+         * @param key the unencrypted private key in PEM format.
          */
         public Builder tlsCertificate(Path cert, Path key) {
             tlsCert = cert;
@@ -495,8 +503,8 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Speaks TLS with keys and signers of the program's own choice; {@code SSLContext.getDefault()} trusts whom Java
-         * trusts. The client still checks that a node's certificate is for its host.
+         * Enables TLS with custom keys and trusted CAs. Pass {@code SSLContext.getDefault()} to use Java's default
+         * trust store. The client still verifies that a node's certificate matches its host.
          */
         public Builder tls(SSLContext context) {
             tls = context;
@@ -504,10 +512,10 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Starts a client; it connects when it has something to do.
+         * Creates a client, which connects on first use.
          *
-         * @throws IllegalArgumentException if a file for TLS can't be used; the message names file and reason.
-         * @throws UncheckedIOException if the process has no file descriptor left.
+         * @throws IllegalArgumentException if a TLS file can't be used; the message gives the file and the reason.
+         * @throws UncheckedIOException if the process has run out of file descriptors.
          */
         public QuorumLogClient build() {
             return new QuorumLogClient(this, accessWithTls());
@@ -517,7 +525,7 @@ public final class QuorumLogClient implements AutoCloseable {
             boolean hasFiles = tlsCa != null || tlsCert != null || tlsKey != null;
             if (tls != null) {
                 if (hasFiles) {
-                    throw new IllegalArgumentException("tls replaces tlsCa and tlsCertificate: set it or them");
+                    throw new IllegalArgumentException("tls can't be combined with tlsCa or tlsCertificate");
                 }
                 return access.withTls(tls);
             }
@@ -525,7 +533,7 @@ public final class QuorumLogClient implements AutoCloseable {
                 return access;
             }
             if (tlsCert == null != (tlsKey == null)) {
-                throw new IllegalArgumentException("a certificate and its key go together, and one of them is null");
+                throw new IllegalArgumentException("tlsCertificate needs both a certificate and a key, but one is null");
             }
             try {
                 return access.withTls(new TlsFiles(tlsCert, tlsKey, tlsCa));

@@ -1,8 +1,8 @@
 package io.quorumlog.client;
 
 /**
- * A call did not do what was asked. The subclasses say what that means for the log: all but {@link UncertainException}
- * leave it as it was. The message is one line for a person.
+ * The base class of exceptions thrown by a failed call. All subclasses except {@link UncertainException} mean that the
+ * log is unchanged. The message is a single human-readable line.
  */
 public abstract sealed class QuorumLogException extends RuntimeException
         permits ConflictException, ServerErrorException, TooBigException, UnavailableException, UncertainException {

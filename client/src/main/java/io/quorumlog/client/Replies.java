@@ -149,7 +149,7 @@ final class Replies {
         try {
             return Math.toIntExact(reply instanceof Reply.Number n ? n.value() : Long.parseLong(text(reply)));
         } catch (NumberFormatException | ArithmeticException e) {
-            throw unexpected("member's id", reply);
+            throw unexpected("member ID", reply);
         }
     }
 
@@ -160,6 +160,6 @@ final class Replies {
 
     private static ServerErrorException unexpected(String expected, Reply reply) {
         return new ServerErrorException(
-                "a node's reply is no " + expected + " but " + reply.getClass().getSimpleName());
+                "unexpected reply from a node: expected " + expected + ", got " + reply.getClass().getSimpleName());
     }
 }

@@ -1,9 +1,10 @@
 package io.quorumlog.client;
 
 /**
- * A node refused the request: an unknown command, wrong arguments, or something it can't do. Nothing was changed. Also
- * thrown if the reply to a question has the wrong form, because then it does not come from a quorumlog node. A
- * {@link TrimmedException} says that the entries are gone, an {@link AccessException} that this client may not do it.
+ * Thrown when a node rejects a request, for example an unknown command, invalid arguments, or an operation that it
+ * can't perform. Nothing was changed. It is also thrown if the reply to a query is malformed, which means that the
+ * server is not a quorumlog node. The subclass {@link TrimmedException} reports deleted entries, and
+ * {@link AccessException} reports denied access.
  */
 public sealed class ServerErrorException extends QuorumLogException permits AccessException, TrimmedException {
     private static final long serialVersionUID = 1L;

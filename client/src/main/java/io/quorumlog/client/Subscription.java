@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A tail with a thread of its own, which gives each entry to a {@link TailListener}. Thread-safe. */
+/** A tail that delivers each entry to a {@link TailListener} on a dedicated thread. It is thread-safe. */
 public final class Subscription implements AutoCloseable {
     private static final Duration LONG = Duration.ofDays(1);
     private static final long PAUSE_MS = 100;
@@ -30,27 +30,31 @@ public final class Subscription implements AutoCloseable {
         this.thread.start();
     }
 
-    /** Index behind the last entry that the listener has taken: where to begin the next time. */
+    /** Returns the index to resume from, which follows the last entry that the listener has processed. */
     public long position() {
         return position;
     }
 
-    /** The last entry that the listener has taken, for {@link QuorumLogClient#tailAfter(Position, TailListener)}. */
+    /**
+     * Returns the position of the last entry that the listener has processed, for use with
+     * {@link QuorumLogClient#tailAfter(Position, TailListener)}.
+     */
     public Position checkpoint() {
         return checkpoint;
     }
 
     /**
-     * Completed when the subscription has ended: normally once it is closed, else with what the listener threw, or with
-     * a {@link TrimmedException} if the entry at {@link #position} is trimmed, or with a {@link HistoryChangedException}.
+     * Returns a future that completes when the subscription ends. It completes normally after {@link #close}. Otherwise
+     * it fails with the exception that the listener threw, with a {@link TrimmedException} if the entry at
+     * {@link #position} has been trimmed, or with a {@link HistoryChangedException}.
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
     }
 
     /**
-     * Ends the subscription, and waits up to a second until the listener has finished its present entry. Does not wait
-     * if the listener itself calls this.
+     * Ends the subscription, and waits up to one second for the listener to finish its current entry. It does not wait
+     * when called by the listener.
      */
     @Override
     public void close() {

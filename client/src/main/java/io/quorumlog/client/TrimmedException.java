@@ -1,8 +1,8 @@
 package io.quorumlog.client;
 
 /**
- * An entry that was to be read is trimmed: the log begins behind it. Nothing was read. To go on behind the gap, read
- * from {@link #first} on.
+ * Thrown when a requested entry has been trimmed. Nothing was read. To continue after the gap, read from
+ * {@link #first}.
  */
 public final class TrimmedException extends ServerErrorException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class TrimmedException extends ServerErrorException {
         this.first = first;
     }
 
-    /** Index from which on there are entries. What lies between the place that was asked for and this one is missed. */
+    /** Returns the log's first index. Entries from the requested index up to, but excluding, this one are gone. */
     public long first() {
         return first;
     }

@@ -1,9 +1,9 @@
 package io.quorumlog.client;
 
 /**
- * The request was certainly not carried out, or did not change anything. Before the timeout no node was reached that
- * could carry it out, or the thread was interrupted, or the client is closed or too full to take it. The request may be
- * repeated safely. Only {@link QuorumLogClient#command(byte[][])} can't know that.
+ * Thrown when a request was not executed or had no effect: no suitable node was reached within the timeout, the thread
+ * was interrupted, or the client is closed or has too many appends in flight. It is safe to retry the request. The
+ * exception is {@link QuorumLogClient#command(byte[][])}, whose command may have been executed.
  */
 public sealed class UnavailableException extends QuorumLogException permits HistoryChangedException {
     private static final long serialVersionUID = 1L;

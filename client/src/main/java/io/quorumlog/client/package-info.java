@@ -1,15 +1,15 @@
 /**
- * The client library. {@link io.quorumlog.client.QuorumLogClient} finds the leader, follows it when it changes, and
- * never repeats an append whose outcome is uncertain. {@link io.quorumlog.client.LogTail} reads the log as it grows.
+ * The Java client library. {@link io.quorumlog.client.QuorumLogClient} discovers the leader, follows it through
+ * failovers, and never retries an append whose outcome is uncertain. {@link io.quorumlog.client.LogTail} reads the log
+ * as it grows.
  *
- * <p>How it works: {@code NodeConnection} is one connection, used by one thread at a time, and each of its waits ends
- * at a deadline. {@code LeaderFinder} asks the servers which of them leads. {@code NodeCalls} asks in the caller's
- * thread, on connections from {@code ConnectionPool}. Appends go through {@code AppendPipeline}, whose thread keeps
- * many in flight on one connection and knows of each whether it was sent. {@code LogTail} has a connection of its own.
+ * <p>Java caches successful DNS lookups for 30 seconds and failed ones for 10 seconds. If your nodes keep their host
+ * names but change addresses, as containers do, set the security properties {@code networkaddress.cache.ttl} and
+ * {@code networkaddress.cache.negative.ttl} to 0 at startup, as {@code scripts/client} does.
  *
- * <p>Java remembers the address of a name for 30 seconds, and for ten seconds that a name could not be resolved. If the
- * nodes move to other addresses under the same names, as containers do, the program should set the security properties
- * {@code networkaddress.cache.ttl} and {@code networkaddress.cache.negative.ttl} to 0 at its start, as
- * {@code scripts/client} does.
+ * <p>Implementation notes: a {@code NodeConnection} is used by one thread at a time, and each of its waits has a
+ * deadline. {@code LeaderFinder} queries the nodes to find the leader. {@code NodeCalls} runs requests on the caller's
+ * thread, using connections from {@code ConnectionPool}. Appends go through {@code AppendPipeline}, whose thread
+ * pipelines them on one connection and tracks which have been sent. Each {@code LogTail} has its own connection.
  */
 package io.quorumlog.client;

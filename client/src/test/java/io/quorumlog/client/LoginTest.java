@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(20)
 class LoginTest {
     private static final Duration LONG = Duration.ofMinutes(5);
-    private static final String WRONG = "says WRONGPASS invalid username-password pair or user is disabled.";
+    private static final String WRONG = "replied WRONGPASS invalid username-password pair or user is disabled.";
 
     private final FakeNode a = new FakeNode();
     private final FakeNode b = a.peer().follows(a);
@@ -99,7 +99,7 @@ class LoginTest {
         AccessException e =
                 assertThrows(AccessException.class, () -> client(null).append(bytes("x")));
 
-        assertEquals(a.address() + " says NOAUTH Authentication required.", e.getMessage());
+        assertEquals(a.address() + " replied NOAUTH Authentication required.", e.getMessage());
     }
 
     @ParameterizedTest

@@ -89,7 +89,7 @@ class MeantClusterTest {
         try (QuorumLogClient client = client(node)) {
             UnavailableException e = assertThrows(UnavailableException.class, () -> client.append(bytes("a")));
 
-            assertTrue(e.getMessage().contains("belongs to another cluster, of id y, not x"), e.getMessage());
+            assertTrue(e.getMessage().contains("belongs to another cluster, with ID y instead of x"), e.getMessage());
             assertEquals(List.of(), other.log());
         }
     }
@@ -134,6 +134,6 @@ class MeantClusterTest {
     private static void assertTold(Runnable read) {
         UnavailableException e = assertThrows(UnavailableException.class, read::run);
         assertTrue(
-                e.getMessage().startsWith("the cluster was set up anew, and its log ends at entry 0"), e.getMessage());
+                e.getMessage().startsWith("the cluster was re-created, and its log ends at entry 0"), e.getMessage());
     }
 }

@@ -136,7 +136,7 @@ class QuorumLogClientTest {
 
         assertWithin(1000, () -> {
             UnavailableException e = assertThrows(UnavailableException.class, () -> client.append(bytes("x")));
-            assertTrue(e.getMessage().contains(a.address() + " knows no leader"), e.getMessage());
+            assertTrue(e.getMessage().contains(a.address() + " reports no leader"), e.getMessage());
         });
         assertWithin(1000, () -> assertThrows(UnavailableException.class, client::last));
     }

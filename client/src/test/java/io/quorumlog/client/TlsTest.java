@@ -196,7 +196,7 @@ class TlsTest {
                 client(node, trusting().tlsCertificate(app.cert(), app.key())).append(new byte[1]));
         SSLContext own = new TlsFiles(app.cert(), app.key(), signer.ca()).context();
         assertEquals(2, client(node, QuorumLogClient.builder().tls(own)).append(new byte[1]));
-        assertRefused(node, trusting(), "refuses this client's certificate");
+        assertRefused(node, trusting(), "rejected this client's certificate");
     }
 
     @Test
@@ -206,16 +206,16 @@ class TlsTest {
         assertRefused(
                 node,
                 QuorumLogClient.builder().tlsCa(stranger),
-                "shows a certificate that is signed by nobody whom this client trusts");
+                "presented a certificate that is not issued by a trusted CA");
         assertRefused(
                 node(signer.make("other", "other", 1, "subjectAltName=DNS:node7"), false),
                 trusting(),
-                "shows a certificate for other names than 127.0.0.1");
+                "presented a certificate that is not valid for 127.0.0.1");
 
         FakeNode late = node(expired(signer.make("old", "old", 0, TestCertificates.LOCAL)), false);
         await().pollDelay(Duration.ofMillis(1100)) // openssl counts whole seconds
                 .until(() -> true);
-        assertRefused(late, trusting(), "shows a certificate that has expired");
+        assertRefused(late, trusting(), "presented a certificate that has expired");
     }
 
     /** Our own code refuses to show such a certificate. */
@@ -252,8 +252,8 @@ class TlsTest {
             return true;
         });
 
-        assertRefused(plain, QuorumLogClient.builder(), "says ERR this port speaks TLS only");
-        assertRefused(plain, QuorumLogClient.builder().user("app", "secret"), "says ERR this port speaks TLS only");
+        assertRefused(plain, QuorumLogClient.builder(), "replied ERR this port speaks TLS only");
+        assertRefused(plain, QuorumLogClient.builder().user("app", "secret"), "replied ERR this port speaks TLS only");
     }
 
     @Test
@@ -273,7 +273,7 @@ class TlsTest {
 
         AccessException e = assertThrows(AccessException.class, client::last);
 
-        assertEquals(address + " speaks no TLS at this port", e.getMessage());
+        assertEquals(address + " does not use TLS on this port", e.getMessage());
         answers.exceptionally(reset -> null).join();
     }
 

@@ -42,7 +42,7 @@ record NodeCertificate(Path cert, Path key) {
                     .start();
             final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
-                throw new IllegalStateException(keytool + " makes no certificate: " + output);
+                throw new IllegalStateException(keytool + " failed to create a certificate: " + output);
             }
             final KeyStore made = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
             return new NodeCertificate(

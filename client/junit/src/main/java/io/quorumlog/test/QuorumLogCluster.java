@@ -30,7 +30,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * One node or three, each a process of its own on a free port, for the tests of a program that uses quorumlog:
+ * A JUnit extension that runs a cluster of one or three nodes for your application's tests. Each node is a separate
+ * process on free ports.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -46,9 +47,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * In a static field it lives as long as the class's tests, and the log goes on from test to test. In an instance field each
- * test gets an empty one. Nodes that a test has killed run again when the next one begins. Without JUnit, {@link #start} and
- * {@link #close} do the same.
+ * <p>In a static field, all tests of the class share the cluster and its log. In an instance field, each test gets a
+ * new cluster with an empty log. Nodes that a test has killed are restarted before the next test. Without JUnit, call
+ * {@link #start} and {@link #close} yourself.
  */
 public final class QuorumLogCluster
         implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, AutoCloseable {
@@ -74,26 +75,26 @@ public final class QuorumLogCluster
         this.size = size;
     }
 
-    /** A single node: the quickest, for tests of what a program writes and reads. */
+    /** Creates a single-node cluster, the fastest choice for testing what an application appends and reads. */
     public static QuorumLogCluster ofOne() {
         return new QuorumLogCluster(1);
     }
 
-    /** Three nodes, of which one may die. */
+    /** Creates a three-node cluster, which tolerates the failure of one node. */
     public static QuorumLogCluster ofThree() {
         return new QuorumLogCluster(3);
     }
 
-    /** A setting of all nodes, by the name of its flag: {@code setting("max-entry-bytes", 4_000_000)}. */
+    /** Configures a setting on all nodes by its flag name: {@code setting("max-entry-bytes", 4_000_000)}. */
     public QuorumLogCluster setting(final String name, final Object value) {
         settings.put(name, value.toString());
         return this;
     }
 
     /**
-     * Adds a user. From the first one on, the nodes serve only users; {@link #connect} logs in as that one.
+     * Adds a user and enables authentication. {@link #connect} authenticates as the first user that was added.
      *
-     * @param rank {@code read}, {@code append} or {@code admin}
+     * @param rank the user's role: {@code read}, {@code append} or {@code admin}
      */
     public QuorumLogCluster user(final String name, final String rank, final String password) {
         users.add(name + " " + rank + " " + sha256(password));
@@ -104,16 +105,22 @@ public final class QuorumLogCluster
         return this;
     }
 
-    /** Has the nodes speak TLS only with clients. {@link #connect} does, and other clients trust {@link #certificate}. */
+    /**
+     * Requires TLS for client connections. {@link #connect} uses it automatically; other clients must trust
+     * {@link #certificate}.
+     */
     public QuorumLogCluster tls() {
         speaksTls = true;
         return this;
     }
 
-    /** Whom clients are to trust, once the nodes run with {@link #tls}: a file in PEM, for {@code tlsCa} and the like. */
+    /**
+     * Returns the PEM certificate that clients must trust, for example with {@code tlsCa}. It is available once the
+     * cluster has started with {@link #tls}.
+     */
     public synchronized Path certificate() {
         if (certificate == null) {
-            throw new IllegalStateException("there is no certificate before a start with tls()");
+            throw new IllegalStateException("no certificate yet: call tls() and start the cluster first");
         }
         return certificate;
     }
@@ -127,7 +134,7 @@ public final class QuorumLogCluster
         }
     }
 
-    /** Starts every node that does not run, and waits for a leader that can commit. */
+    /** Starts every node that is not running, and waits for a leader that can commit. */
     public synchronized void start() {
         if (files == null) {
             files = NodeFiles.make();
@@ -146,7 +153,7 @@ public final class QuorumLogCluster
         leader();
     }
 
-    /** Starts a node again that was killed, on its data; does not wait for it. */
+    /** Restarts a killed node with its existing data, without waiting for it to be ready. */
     public synchronized void start(final int id) {
         if (!runs(checked(id))) {
             launch(id);
@@ -163,14 +170,14 @@ public final class QuorumLogCluster
         nodes.put(id, NodeProcess.start(output, files.node(id, members(), settings)));
     }
 
-    /** The addresses of all nodes, as {@link QuorumLogClient#connect} takes them. */
+    /** Returns the addresses of all nodes, in the format of {@link QuorumLogClient#connect}. */
     public String servers() {
         return IntStream.rangeClosed(1, size)
                 .mapToObj(id -> "127.0.0.1:" + clientPort(id))
                 .collect(Collectors.joining(","));
     }
 
-    /** The port of a node for clients. */
+    /** Returns a node's client port. */
     public int clientPort(final int id) {
         return firstPort + size + checked(id) - 1;
     }
@@ -188,7 +195,7 @@ public final class QuorumLogCluster
         return id;
     }
 
-    /** A new client of all nodes. */
+    /** Creates a client for this cluster. */
     public QuorumLogClient connect() {
         return client().build();
     }
@@ -199,7 +206,7 @@ public final class QuorumLogCluster
         return user == null ? client : client.user(user, password);
     }
 
-    /** Waits for a leader that can commit; its id. */
+    /** Waits for a leader that can commit, and returns its ID. */
     public int leader() {
         final long deadline = System.nanoTime() + PATIENCE.toNanos();
         try (QuorumLogClient client = client().timeout(Duration.ofSeconds(2)).build()) {
@@ -231,11 +238,11 @@ public final class QuorumLogCluster
     /** A node that ended by itself says why; one that was killed is no surprise. */
     private void checkAlive(final int id, final NodeProcess node) {
         if (!node.isAlive() && !killed.contains(id)) {
-            throw new IllegalStateException("node " + id + " has ended:\n" + node.outputTail(OUTPUT_LINES));
+            throw new IllegalStateException("node " + id + " has exited:\n" + node.outputTail(OUTPUT_LINES));
         }
     }
 
-    /** Kills a node as a crash would, without a chance to say farewell. What it had acknowledged is on its disk. */
+    /** Kills a node without a graceful shutdown, to simulate a crash. Its acknowledged entries remain on disk. */
     public synchronized void kill(final int id) {
         final NodeProcess node = nodes.get(checked(id));
         if (node != null) {
@@ -244,7 +251,7 @@ public final class QuorumLogCluster
         }
     }
 
-    /** Kills whichever node leads; its id. With three nodes the others elect a new leader. */
+    /** Kills the current leader and returns its ID. In a three-node cluster, the other nodes elect a new leader. */
     public int killLeader() {
         final int leader = leader();
         kill(leader);
@@ -259,7 +266,7 @@ public final class QuorumLogCluster
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Ends all nodes and deletes their data. */
+    /** Stops all nodes and deletes their data. */
     @Override
     public synchronized void close() {
         if (files != null) {
@@ -292,7 +299,7 @@ public final class QuorumLogCluster
     @Override
     public void afterEach(final ExtensionContext context) {
         if (context.getExecutionException().isPresent()) {
-            System.err.println("What the nodes said last in " + context.getDisplayName() + ":\n" + outputs());
+            System.err.println("Last output of the nodes in " + context.getDisplayName() + ":\n" + outputs());
         }
         if (testClasses == 0) {
             close();

@@ -1,2 +1,2 @@
-/** A real cluster on this machine, for the tests of programs that use quorumlog. */
+/** Runs a real local cluster for testing applications that use quorumlog. */
 package io.quorumlog.test;

@@ -32,7 +32,7 @@ public final class FreePorts {
                 // the next one
             }
         }
-        throw new IllegalStateException("all of " + RANGES + " ranges of ports are taken by others");
+        throw new IllegalStateException("all " + RANGES + " port ranges are in use");
     }
 
     /** A port that this method has not returned lately. */

@@ -38,7 +38,7 @@ public final class Access {
      */
     public Access withUser(String user, String password) {
         if (user == null || user.isEmpty()) {
-            throw new IllegalArgumentException("the user's name is " + (user == null ? "null" : "empty"));
+            throw new IllegalArgumentException("the user name is " + (user == null ? "null" : "empty"));
         }
         if (password == null || password.isEmpty()) {
             throw new IllegalArgumentException(
@@ -101,7 +101,7 @@ public final class Access {
                 tlsFiles.renew(); // It takes what it finds twice.
             }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "the certificates stay as they were: {0}", e.getMessage());
+            LOG.log(Level.WARNING, "TLS reload failed, keeping the previous certificates: {0}", e.getMessage());
         }
         return tlsFiles.current();
     }

@@ -21,14 +21,14 @@ public final class AccessOptions {
 
     /** A flag; a variable of the same name stands in for it. */
     public enum Flag {
-        TLS_CA("FILE", "speak TLS, and trust who is signed by these certificates (PEM)"),
-        TLS("", "speak TLS, and trust whom Java trusts"),
-        TLS_CERT("FILE", "be known by this certificate, in TLS"),
-        TLS_KEY("FILE", "its key (PEM), not encrypted"),
+        TLS_CA("FILE", "use TLS and trust the CA certificates in this file (PEM)"),
+        TLS("", "use TLS with Java's default trust store"),
+        TLS_CERT("FILE", "use TLS and present this client certificate (PEM)"),
+        TLS_KEY("FILE", "unencrypted private key for --tls-cert (PEM)"),
         USER(
                 "NAME",
-                "who you are, for nodes that have users; the password comes from " + PASSWORD
-                        + ", or is asked for at the terminal; a password without a user is that of the user default");
+                "authenticate as this user; the password is read from " + PASSWORD
+                        + " or prompted for; a password without a user name is sent for the user 'default'");
 
         private final String valueName;
         private final String description;
@@ -81,7 +81,7 @@ public final class AccessOptions {
         Path cert = file(Flag.TLS_CERT, given, environment);
         Path key = file(Flag.TLS_KEY, given, environment);
         if (cert == null != (key == null)) {
-            throw new IllegalArgumentException(Flag.TLS_CERT.text() + " and " + Flag.TLS_KEY.text() + " go together; "
+            throw new IllegalArgumentException(Flag.TLS_CERT.text() + " and " + Flag.TLS_KEY.text() + " must be used together; "
                     + (cert == null ? Flag.TLS_CERT : Flag.TLS_KEY).text() + " is missing");
         }
         String tls = value(Flag.TLS, given, environment);
@@ -104,7 +104,7 @@ public final class AccessOptions {
         }
         if (password == null || password.isEmpty()) {
             throw new IllegalArgumentException("user '" + user + "' needs a password: set " + PASSWORD
-                    + "; without it, it is asked for, where there is a terminal");
+                    + ", or run in a terminal to be prompted for it");
         }
         return new AccessOptions(files, hasTls, user, password);
     }
@@ -129,7 +129,7 @@ public final class AccessOptions {
         try {
             return hasTls && tlsFiles == null ? SSLContext.getDefault() : null;
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("Java's own signers can't be read: " + e.getMessage(), e);
+            throw new IllegalArgumentException("can't read Java's default trust store: " + e.getMessage(), e);
         }
     }
 

@@ -130,9 +130,9 @@ public final class NodeConnection implements AutoCloseable {
                 await(awaited, deadlineNs + computedNs);
             }
         } catch (SocketTimeoutException e) {
-            throw new SocketTimeoutException("does not answer in TLS");
+            throw new SocketTimeoutException("does not answer the TLS handshake");
         } catch (ClosedChannelException e) {
-            throw new IOException("closed the connection when TLS began", e);
+            throw new IOException("closed the connection during the TLS handshake", e);
         } catch (SSLException e) {
             throw TlsTrouble.of(e, address.host());
         }
@@ -166,11 +166,11 @@ public final class NodeConnection implements AutoCloseable {
         computedNs = 0;
         if (reply instanceof Reply.Failure failure) {
             throw isUnknownCommand(failure)
-                    ? new IOException("not a quorumlog node: it does not know STATUS")
+                    ? new IOException("not a quorumlog node: it does not support STATUS")
                     : trouble(failure);
         }
         if (!(reply instanceof Reply.Bulk text)) {
-            throw new IOException("not a quorumlog node: its status is no text");
+            throw new IOException("not a quorumlog node: its STATUS reply is not a string");
         }
         status = StatusText.values(text.text());
     }
@@ -252,7 +252,7 @@ public final class NodeConnection implements AutoCloseable {
         int count = readStream();
         in.flip();
         if (count < 0) {
-            throw new EOFException(parser.isInsideReply() ? "connection closed within a reply" : "connection closed");
+            throw new EOFException(parser.isInsideReply() ? "connection closed in the middle of a reply" : "connection closed");
         }
         if (count == 0) {
             return false;
@@ -308,7 +308,7 @@ public final class NodeConnection implements AutoCloseable {
 
     /** Only a refusal ends the attempts. Any other error may pass, or come from a server that is no node. */
     private static IOException trouble(Reply.Failure reply) {
-        String message = "says " + reply.text();
+        String message = "replied " + reply.text();
         return REFUSALS.stream().anyMatch(reply.text()::startsWith)
                 ? new RefusedException(message)
                 : new IOException(message);

@@ -27,7 +27,7 @@ public final class PasswordPrompt {
             Runtime.getRuntime().addShutdownHook(restore);
             try {
                 stty("-echo");
-                out.write(("password of " + user + ": ").getBytes(StandardCharsets.UTF_8));
+                out.write(("password for " + user + ": ").getBytes(StandardCharsets.UTF_8));
                 String typed = readLine(in);
                 out.write('\n');
                 return typed;

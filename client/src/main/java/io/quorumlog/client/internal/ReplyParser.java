@@ -139,7 +139,7 @@ public final class ReplyParser {
 
     private void lineEnds() {
         if (lineLength < 2 || line[lineLength - 1] != '\r') {
-            throw new MalformedException("a line of a reply is empty or not ended by CR LF");
+            throw new MalformedException("a line of a reply is empty or not terminated by CR LF");
         }
         byte type = line[0];
         int length = lineLength - 1;

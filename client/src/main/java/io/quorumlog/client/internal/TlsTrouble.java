@@ -20,10 +20,10 @@ final class TlsTrouble {
     static IOException of(SSLException e, String host) {
         String message = String.valueOf(e.getMessage());
         if (message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
-            return new RefusedException("speaks no TLS at this port", e);
+            return new RefusedException("does not use TLS on this port", e);
         }
         if (message.contains("alert: ") && message.contains("certificate")) {
-            return new RefusedException("refuses this client's certificate (" + message + ")", e);
+            return new RefusedException("rejected this client's certificate (" + message + ")", e);
         }
         boolean isCertificate = false;
         Throwable last = e;
@@ -31,7 +31,7 @@ final class TlsTrouble {
             isCertificate |= cause instanceof CertificateException;
             last = cause;
         }
-        return isCertificate ? new RefusedException("shows a certificate " + fault(last, host), e) : e;
+        return isCertificate ? new RefusedException("presented a certificate " + fault(last, host), e) : e;
     }
 
     /** @param reason the exception that is the cause of all others */
@@ -44,8 +44,8 @@ final class TlsTrouble {
             return "that is not valid yet (" + message + ")";
         }
         if (reason instanceof CertPathBuilderException || message.contains("trust anchors")) {
-            return "that is signed by nobody whom this client trusts";
+            return "that is not issued by a trusted CA";
         }
-        return message.startsWith("No ") ? "for other names than " + host : "that can't be accepted: " + message;
+        return message.startsWith("No ") ? "that is not valid for " + host : "that can't be accepted: " + message;
     }
 }

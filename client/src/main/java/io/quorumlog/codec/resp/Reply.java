@@ -4,35 +4,32 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * One reply of a node, as a client sees it. Immutable except for the bytes of a {@link Bulk}, which belong to the
- * program that has the reply.
- */
+/** A reply from a node. Replies are immutable, except for the bytes of a {@link Bulk}, which the caller owns. */
 public sealed interface Reply {
-    /** {@code +OK}. */
+    /** A simple string, such as {@code +OK}. */
     record Simple(String text) implements Reply {}
 
-    /** {@code -CODE message}; the text begins with its code. */
+    /** An error reply, {@code -CODE message}. The text begins with the error code. */
     record Failure(String text) implements Reply {
-        /** The first word: {@code ERR}, {@code NOTLEADER}, … */
+        /** Returns the error code, such as {@code ERR} or {@code NOTLEADER}. */
         public String code() {
             int blank = text.indexOf(' ');
             return blank < 0 ? text : text.substring(0, blank);
         }
 
-        /** What stands behind the code. */
+        /** Returns the text after the error code. */
         public String message() {
             int blank = text.indexOf(' ');
             return blank < 0 ? "" : text.substring(blank + 1);
         }
     }
 
-    /** {@code :42}. */
+    /** An integer, such as {@code :42}. */
     record Number(long value) implements Reply {}
 
-    /** A bulk string: any bytes. */
+    /** A bulk string, which can hold arbitrary bytes. */
     record Bulk(byte[] bytes) implements Reply {
-        /** The bytes as UTF-8. */
+        /** Returns the bytes decoded as UTF-8. */
         public String text() {
             return new String(bytes, StandardCharsets.UTF_8);
         }
@@ -56,6 +53,6 @@ public sealed interface Reply {
     /** An array of replies. */
     record Array(List<Reply> values) implements Reply {}
 
-    /** A null: a bulk string or array that does not exist. */
+    /** A null bulk string or null array. */
     record Nothing() implements Reply {}
 }

@@ -59,8 +59,8 @@ class AccessOptionsTest {
     @CsvSource({
         "QUORUMLOG_USER, app, user 'app' needs a password: set QUORUMLOG_PASSWORD",
         "QUORUMLOG_TLS, maybe, QUORUMLOG_TLS=maybe: must be yes or no",
-        "QUORUMLOG_TLS_CERT, a.crt, --tls-cert and --tls-key go together; --tls-key is missing",
-        "QUORUMLOG_TLS_KEY, a.key, --tls-cert and --tls-key go together; --tls-cert is missing"
+        "QUORUMLOG_TLS_CERT, a.crt, --tls-cert and --tls-key must be used together; --tls-key is missing",
+        "QUORUMLOG_TLS_KEY, a.key, --tls-cert and --tls-key must be used together; --tls-cert is missing"
     })
     void whatIsMissingIsNamed(String variable, String value, String expected) {
         String message = assertThrows(IllegalArgumentException.class, () -> of(Map.of(), Map.of(variable, value)))

@@ -99,7 +99,7 @@ final class CommandRunner {
             case "leader" -> {
                 checkCount(words, count == 1);
                 Optional<Leader> leader = client.leader();
-                printer.leader(leader.orElseThrow(() -> new CommandFailure("no leader is known now")));
+                printer.leader(leader.orElseThrow(() -> new CommandFailure("no leader is currently known")));
             }
             case "members" -> {
                 checkCount(words, withoutFormat(words, 1).size() == 1);
@@ -109,7 +109,7 @@ final class CommandRunner {
                 checkCount(words, count == 2);
                 long id = checkedNumber("id", words.get(1));
                 if (id > MAX_MEMBER_ID) {
-                    throw new CommandFailure("id " + id + ": 1 to " + MAX_MEMBER_ID);
+                    throw new CommandFailure("id " + id + ": must be from 1 to " + MAX_MEMBER_ID);
                 }
                 withoutEntry(() -> client.transfer((int) id));
                 printer.line("OK");
@@ -131,10 +131,10 @@ final class CommandRunner {
                 printer.line(one == null ? HelpText.COMMANDS + "\n" + HelpText.RULES : one.stripTrailing());
             }
             case "auth" ->
-                throw new CommandFailure("nothing was sent: the client logs in by itself, as " + Options.COMMAND
-                        + " --user NAME, and asks for the password");
+                throw new CommandFailure("nothing was sent: to authenticate, run " + Options.COMMAND
+                        + " --user NAME, which prompts for the password");
             case WebCommand.NAME ->
-                throw new CommandFailure("the console is started from the shell: " + Options.COMMAND + " web");
+                throw new CommandFailure("start the console from the shell: " + Options.COMMAND + " web");
             default -> other(words, printer);
         }
     }
@@ -146,16 +146,16 @@ final class CommandRunner {
     /** What went wrong, in words for a person; one line. */
     static String inWords(RuntimeException e) {
         if (e instanceof UncertainException) {
-            return e.getMessage() + "; the entry may or may not be in the log: look before you repeat it";
+            return e.getMessage() + "; the entry may or may not be in the log: check before you retry";
         }
         return e.getMessage() + (e instanceof AccessException ? advice(e.getMessage()) : "");
     }
 
     private static String advice(String refusal) {
         if (refusal.contains("NOAUTH")) {
-            return " --user NAME or --tls-cert FILE says who you are";
+            return " Authenticate with --user NAME or --tls-cert FILE";
         }
-        return refusal.contains("TLS only") ? "; --tls-ca FILE speaks it" : "";
+        return refusal.contains("TLS only") ? "; connect with --tls-ca FILE" : "";
     }
 
     /** The bytes to append for a payload as it was typed. */
@@ -241,7 +241,7 @@ final class CommandRunner {
             }
         }
         if (!rest.isEmpty() && text(rest.get(rest.size() - 1)).startsWith("--state")) {
-            throw new CommandFailure("--state needs a file behind it: tail --state FILE");
+            throw new CommandFailure("--state needs a file name: tail --state FILE");
         }
         checkCount(words, rest.size() == 1 || rest.isEmpty() && state != null);
         long from = rest.isEmpty() ? 0 : checkedNumber("from", rest.get(0));

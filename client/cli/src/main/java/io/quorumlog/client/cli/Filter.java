@@ -151,7 +151,7 @@ final class Filter {
         } catch (IOException e) {
             end(new Step(lineNumber, null, null, "can't read the input: " + e.getMessage()));
         } catch (OutOfMemoryError e) {
-            end(new Step(lineNumber, null, null, "there is no memory for this line"));
+            end(new Step(lineNumber, null, null, "not enough memory for this line"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,59 +4,59 @@ package io.quorumlog.client.cli;
 final class HelpText {
     /** The commands; lines that begin with a blank belong to the one above. */
     static final String COMMANDS = """
-            append PAYLOAD           append an entry, print its index once it is committed
-            appendif LAST PAYLOAD    the same, but only if the last client entry has index
-                                     LAST (0: empty log)
+            append PAYLOAD           append an entry and print its index once it is committed
+            appendif LAST PAYLOAD    append only if the last client entry has index LAST
+                                     (0: empty log)
             read FROM [count N] [block MS] [--raw | --json]
-                                     print committed entries from index FROM on (0: from the
-                                     first there is): at most N (%d); wait up to MS for the
-                                     first (0: for ever)
+                                     print up to N (default %d) committed entries, starting
+                                     at index FROM (0: oldest entry); wait up to MS
+                                     milliseconds for the first one (0: forever)
             tail [FROM] [--state FILE] [--skip-trimmed] [--raw | --json]
-                                     print committed entries from FROM (0: from the first
-                                     there is) on as they come; with FILE go on where that
-                                     tail stood, whatever FROM is; if entries were trimmed
-                                     meanwhile, say so and end, or skip them
-            last                     index of the last client entry, confirmed by a majority
-                                     (0: none)
-            status [--json]          what a node says of itself
-            leader                   who leads: id and client address
-            members [--json]         the members: id, peer address, client address, role
-            transfer ID              hand the leadership to member ID
-            trim INDEX               drop all entries below INDEX on all members, print the
-                                     index from which on there are entries
-            level [N]                the format that the cluster runs, and the highest that
-                                     all connected members speak; with N raise it
+                                     print entries as they are committed, starting at FROM
+                                     (0: oldest entry); --state saves the position in FILE
+                                     and resumes from it, overriding FROM; fails if unread
+                                     entries were trimmed, unless --skip-trimmed is given
+            last                     print the index of the last client entry, confirmed by
+                                     a majority (0: none)
+            status [--json]          print a node's status
+            leader                   print the leader's ID and client address
+            members [--json]         list the members: ID, peer address, client address, role
+            transfer ID              transfer leadership to member ID
+            trim INDEX               delete all entries below INDEX on all members and print
+                                     the log's new first index
+            level [N]                print the cluster's feature level and the highest level
+                                     that all connected members support; with N, raise it
             web [--port N] [--host H] [--allow-host NAME]
-                                     the cluster in a browser, at http://127.0.0.1:6580;
-                                     as an argument only
-            ping [TEXT]              a sign of life
-            echo TEXT                the text
+                                     start the web console at http://127.0.0.1:6580
+                                     (only as a command-line argument)
+            ping [TEXT]              check that a node responds
+            echo TEXT                have a node send TEXT back
             help
             quit""".formatted(CommandRunner.DEFAULT_COUNT);
 
     /** What holds for all of them. */
     static final String RULES = """
-            A payload is the rest of the line behind one blank, with all blanks that it has.
-            Any other command goes to a node as it stands.""";
+            The payload is the rest of the line after one space, including any further spaces.
+            Any other command is sent to a node unchanged.""";
 
     static final String FOOTER = """
 
-            With a COMMAND it is carried out: results to standard output, errors to standard
-            error, exit status 0, or 1 if it failed. Without, each line of standard input is
-            one, in a terminal at a prompt; the exit status is 1 if any of them failed.
-            Appends of lines are pipelined; results come in the lines' order. A wrong option
-            is exit status 2.
+            With a COMMAND, the client runs it and exits. Without one, it runs each line of
+            standard input as a command, or shows a prompt in a terminal. Appends from
+            standard input are pipelined, and results are printed in input order. Results go
+            to standard output and errors to standard error. The exit status is 0 on success,
+            1 if any command failed, and 2 for an invalid option.
 
             Commands:
             %s
-            As an argument, a payload of several words is joined by single blanks; what looks
-            like an option is payload there. Only --help, -h and --version are none where
-            nothing else follows: append -- --help appends that word.
+            On the command line, multiple payload arguments are joined with single spaces,
+            even if they look like options. --help, -h and --version are read as options if
+            they are the only argument; to append one of them, use append -- --help.
 
-            Output of read and tail is one line an entry: index, tab, payload. UTF-8 stays as
-            it is; backslash, line feed, carriage return and tab are \\\\ \\n \\r \\t; other
-            control characters, and bytes that are not UTF-8, are \\xNN. With --escaped in
-            front, append takes payloads written so.
+            read and tail print one line per entry: index, tab, payload. UTF-8 is printed
+            unchanged. Backslash, line feed, carriage return and tab are escaped as
+            \\\\ \\n \\r \\t; other control characters and invalid UTF-8 bytes as \\xNN.
+            With --escaped before the command, append accepts the same notation.
             """;
 
     private HelpText() {}

@@ -55,7 +55,7 @@ final class LineInput {
                 if (end < 0) {
                     end = 0;
                     if (!hasEnded && isParted) {
-                        throw new IOException("its lines end with CR alone, as on old Macs; turn them into LF:"
+                        throw new IOException("its lines end with CR alone, as on old Macs; convert them to LF:"
                                 + " tr '\\r' '\\n' <FILE");
                     }
                     return any ? result(tooLong) : null;
@@ -110,7 +110,7 @@ final class LineInput {
     }
 
     private static IOException utf16() {
-        return new IOException("it is UTF-16, as PowerShell's > writes it; save it as UTF-8, there with"
+        return new IOException("it is UTF-16, as written by PowerShell's >; save it as UTF-8, in PowerShell with"
                 + " | Out-File -Encoding utf8 FILE");
     }
 

@@ -115,19 +115,19 @@ record Options(
 
     private static Format format(boolean raw, boolean json) throws Ends {
         if (raw && json) {
-            throw wrong("--raw and --json: one of them");
+            throw wrong("--raw and --json can't be combined");
         }
         return raw ? Format.RAW : json ? Format.JSON : Format.PLAIN;
     }
 
     static Ends wrong(String reason) {
-        return new Ends(reason + " (--help tells what is allowed)", 2);
+        return new Ends(reason + " (see --help)", 2);
     }
 
     private static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name(COMMAND);
         spec.usageMessage()
-                .description("Talks to a quorumlog cluster: finds the leader, follows it when it changes.")
+                .description("Client for a quorumlog cluster. Finds the leader and follows failovers.")
                 .width(80)
                 .autoWidth(true)
                 .abbreviateSynopsis(true)
@@ -135,15 +135,15 @@ record Options(
         spec.addOption(OptionSpec.builder("--servers")
                 .paramLabel("host:port,…")
                 .type(String.class)
-                .description("nodes to ask first, IPv6 in brackets; default "
+                .description("nodes to contact first, IPv6 in brackets; default "
                         + QuorumLogClient.DEFAULT_SERVERS.replace(':', COLON) + " [" + SERVERS_VARIABLE + "]")
                 .build());
         spec.addOption(OptionSpec.builder("--timeout")
                 .paramLabel("S")
                 .type(String.class)
                 .description(
-                        "longest time in seconds for a command, beside what it is told to wait; without it, a command ends when"
-                                + " nothing has moved for "
+                        "time limit per command in seconds, plus any block time; by default, a command fails after"
+                                + " making no progress for "
                                 + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + " s")
                 .build());
         for (AccessOptions.Flag flag : AccessOptions.Flag.values()) {
@@ -155,30 +155,30 @@ record Options(
         }
         spec.addOption(OptionSpec.builder("--retry-uncertain")
                 .type(boolean.class)
-                .description("repeat an append whose outcome is uncertain: it may then be in the log twice")
+                .description("retry an append whose outcome is uncertain; the entry may then be in the log twice")
                 .build());
         spec.addOption(OptionSpec.builder("--raw")
                 .type(boolean.class)
-                .description("of entries print the payloads' bytes only")
+                .description("print only the payload bytes of entries")
                 .build());
         spec.addOption(OptionSpec.builder("--json")
                 .type(boolean.class)
-                .description("print entries, members and status as JSON, an object a line; a payload that is not"
-                        + " UTF-8 stands as payload_base64")
+                .description("print entries, members and status as JSON, one object per line; a payload that is not"
+                        + " UTF-8 is printed as payload_base64")
                 .build());
         spec.addOption(OptionSpec.builder("--escaped")
                 .type(boolean.class)
-                .description("payloads to be appended are written as read and tail print them: \\\\ \\n \\r \\t \\xNN")
+                .description("accept payloads with the escapes that read and tail print: \\\\ \\n \\r \\t \\xNN")
                 .build());
         spec.addOption(OptionSpec.builder("--completion")
                 .type(boolean.class)
-                .description("print what bash and zsh need to complete commands and options:" + " source <(" + COMMAND
+                .description("print a completion script for bash and zsh; load it with" + " source <(" + COMMAND
                         + " --completion)")
                 .build());
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .type(boolean.class)
                 .usageHelp(true)
-                .description("print this")
+                .description("print this help")
                 .build());
         spec.addOption(OptionSpec.builder("-V", "--version")
                 .type(boolean.class)
@@ -217,6 +217,6 @@ record Options(
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw wrong("--timeout '" + text + "': seconds expected, more than 0 and at most " + MOST_SECONDS);
+        throw wrong("--timeout '" + text + "': must be a number of seconds, greater than 0 and at most " + MOST_SECONDS);
     }
 }

@@ -22,7 +22,7 @@ final class Output {
         }
 
         ClosedException() {
-            super("its reader has gone");
+            super("the reader closed the pipe");
             this.readerGone = true;
         }
 

@@ -71,7 +71,7 @@ final class PayloadText {
 
     private static CommandRunner.CommandFailure noEscape(int at) {
         return new CommandRunner.CommandFailure("the backslash at byte " + at
-                + " of the payload is followed by none of \\ n r t xNN, and --escaped was given; nothing was appended");
+                + " of the payload must be followed by \\, n, r, t or xNN with --escaped; nothing was appended");
     }
 
     /** Whether all of it is well-formed UTF-8. */

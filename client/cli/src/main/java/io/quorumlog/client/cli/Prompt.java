@@ -71,7 +71,7 @@ final class Prompt {
             Signals.register("INT", this::stopCommand);
             setCtrlCIsSignal(terminal, false);
             LineReader reader = reader(terminal);
-            output.line("quorumlog client, servers " + options.servers() + ". 'help' shows commands, Ctrl-D leaves.");
+            output.line("quorumlog client, servers " + options.servers() + ". 'help' shows commands, Ctrl-D exits.");
             output.flush();
             while (runLine(terminal, reader)) {
                 if (longestTyped > MOST_KEPT) { // The editor would copy so much for each key from now on.

@@ -79,7 +79,7 @@ final class ReplyPrinter {
     void leader(Leader leader) {
         out.line(
                 forPerson
-                        ? "member " + leader.id() + " leads, at " + leader.clientAddress()
+                        ? "member " + leader.id() + " is the leader, at " + leader.clientAddress()
                         : leader.id() + "\t" + leader.clientAddress());
     }
 
@@ -90,7 +90,7 @@ final class ReplyPrinter {
         } else if (forPerson
                 && reply instanceof Reply.Array levels
                 && levels.values().size() == 2) {
-            out.line("level " + onOneLine(levels.values().get(0)) + "; all connected members speak "
+            out.line("level " + onOneLine(levels.values().get(0)) + "; all connected members support "
                     + onOneLine(levels.values().get(1)));
         } else {
             out.line(onOneLine(reply));

@@ -67,11 +67,11 @@ final class TailCommand {
             throw e; // no gap: a node that contradicts itself
         }
         String gap = "trimmed before they were read: entries " + missed + " to " + (first - 1) + ", " + (first - missed)
-                + " in all; ";
+                + " in total; ";
         if (skips == null) {
-            throw new CommandRunner.CommandFailure(gap + "with --skip-trimmed, tail goes on at " + first);
+            throw new CommandRunner.CommandFailure(gap + "use --skip-trimmed to continue at " + first);
         }
-        skips.line(gap + "going on at " + first);
+        skips.line(gap + "continuing at " + first);
         if (state != null) {
             state.save(first - 1, 0, 0); // The gap is told once.
         }

@@ -29,7 +29,7 @@ final class TailState {
             file = Path.of(text).toAbsolutePath();
             if (file.getFileName() == null || !Files.isWritable(file.getParent())) {
                 throw new CommandRunner.CommandFailure(
-                        "can't write " + text + ": nothing can be made in its directory");
+                        "can't write " + text + ": can't create files in its directory");
             }
             if (Files.notExists(file)) {
                 return;
@@ -44,7 +44,7 @@ final class TailState {
         } catch (IOException | InvalidPathException e) {
             throw new CommandRunner.CommandFailure("can't read " + text + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw new CommandRunner.CommandFailure(text + " is no file of tail --state: it holds something else");
+            throw new CommandRunner.CommandFailure(text + " is not a valid state file for tail --state");
         }
     }
 
@@ -61,8 +61,8 @@ final class TailState {
     /** @throws CommandRunner.CommandFailure if the file tells of another cluster's log. */
     void checkCluster(String id) {
         if (!id.isEmpty() && !clusterId.isEmpty() && !id.equals(clusterId)) {
-            throw new CommandRunner.CommandFailure(file + " is of cluster " + clusterId + ", and this is " + id
-                    + ": delete the file to begin anew, or ask other servers");
+            throw new CommandRunner.CommandFailure(file + " belongs to cluster " + clusterId + ", but this is cluster " + id
+                    + ": delete the file to start over, or check --servers");
         }
         clusterId = id.isEmpty() ? clusterId : id;
     }

@@ -38,7 +38,7 @@ final class WebCommand {
             int port = port(parsed.matchedOptionValue("--port", DEFAULT_PORT));
             InetSocketAddress address = new InetSocketAddress(host, port);
             if (address.isUnresolved()) {
-                throw new Options.Ends("--host " + host + ": no such address", 2);
+                throw new Options.Ends("--host " + host + ": unknown host", 2);
             }
             return new WebCommand(address, parsed.matchedOptionValue("--allow-host", List.of()));
         } catch (CommandLine.ParameterException e) {
@@ -78,7 +78,7 @@ final class WebCommand {
         WebConsole.Settings settings =
                 new WebConsole.Settings(address, names, servers, access, scripts == null ? null : Path.of(scripts));
         try (WebConsole console = new WebConsole(settings, client)) {
-            output.line("The console: " + console.url() + "  (Ctrl+C ends it)");
+            output.line("Web console: " + console.url() + "  (press Ctrl+C to stop)");
             output.flush();
             new CountDownLatch(1).await();
         } catch (IOException e) {
@@ -86,7 +86,7 @@ final class WebCommand {
                     e instanceof BindException && String.valueOf(e.getMessage()).contains("in use");
             throw new Options.Ends(
                     "can't listen on port " + address.getPort() + " of " + address.getHostString() + ": "
-                            + (isTaken ? "it is taken; --port chooses another" : e.getMessage()),
+                            + (isTaken ? "already in use; choose another with --port" : e.getMessage()),
                     1);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

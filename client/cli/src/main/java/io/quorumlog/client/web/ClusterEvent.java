@@ -85,7 +85,7 @@ final class ClusterEvent {
     }
 
     private static void silence(JsonGenerator json, MemberWatch.State state, long nowMs) throws IOException {
-        json.writeStringField("problem", state == null ? "not asked yet" : state.problem());
+        json.writeStringField("problem", state == null ? "not contacted yet" : state.problem());
         json.writeNumberField("silentMs", state == null || nowMs == NO_TIME ? 0 : nowMs - state.heardMs());
     }
 }

@@ -277,7 +277,7 @@ final class ClusterWatch implements AutoCloseable {
             return state;
         }
         String other = isOurs(state.status()) ? "another member" : "another cluster's node";
-        return new MemberWatch.State(other + " answers there", state.heardMs(), null, null);
+        return new MemberWatch.State(other + " is at this address", state.heardMs(), null, null);
     }
 
     /** Index of the last committed client entry of which a member says that it has it; {@link #NEVER} if none answers. */

@@ -122,7 +122,7 @@ final class MemberWatch implements Runnable {
             next = answer(nowMs, before, isFull);
             patienceMs = FIRST_PATIENCE_MS;
         } catch (SocketTimeoutException e) {
-            next = failed(before, nowMs, "connected, but silent");
+            next = failed(before, nowMs, "connected, but not responding");
             // Connecting anew each second would fill a paused node's queue; but a cut line may never carry the answer.
             if (cluster.nowMs() - Math.max(openedMs, next.heardMs()) > patienceMs) {
                 hangUp();
@@ -229,7 +229,7 @@ final class MemberWatch implements Runnable {
 
     private static String inWords(Exception e) {
         if (e instanceof UnknownHostException) {
-            return "no such address";
+            return "unknown host";
         }
         if (e instanceof RefusedException) {
             return e.getMessage();

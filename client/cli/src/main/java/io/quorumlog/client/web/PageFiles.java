@@ -30,7 +30,7 @@ final class PageFiles {
     }
 
     private static Refusal missing(String path) {
-        return new Refusal(404, "there is no " + path);
+        return new Refusal(404, "not found: " + path);
     }
 
     private static String type(String name) {

@@ -52,7 +52,7 @@ final class Request implements AutoCloseable {
                         parameter.substring(0, Math.max(0, equals)),
                         URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
             } catch (IllegalArgumentException e) {
-                throw new Refusal(400, "the address ends in something that can't be read: " + parameter);
+                throw new Refusal(400, "malformed query parameter: " + parameter);
             }
         }
     }
@@ -108,7 +108,7 @@ final class Request implements AutoCloseable {
         InputStream in = exchange.getRequestBody();
         byte[] body = in.readNBytes(most);
         if (in.read() >= 0) {
-            throw new Refusal(413, "more than " + most + " bytes: no node accepts that");
+            throw new Refusal(413, "the payload exceeds the maximum of " + most + " bytes");
         }
         return body;
     }

@@ -69,20 +69,20 @@ final class RequestGuard {
         String host = request.header("Host");
         if (host == null || !names.contains(name(host))) {
             throw new Refusal(
-                    421, "this console answers to localhost:" + port + "; --allow-host NAME adds a name for it");
+                    421, "this console only accepts requests for localhost:" + port + "; add a host name with --allow-host NAME");
         }
         boolean isPost = request.method().equals("POST");
         if ((isPost || request.hasHeader("Origin")) && !isOrigin(request.header("Origin"), host)) {
-            throw new Refusal(403, "refused: the request comes from another page than the console's");
+            throw new Refusal(403, "refused: the request does not come from the console's page");
         }
         if (isForeign(request)) {
             throw new Refusal(403, "refused: the request comes from another site");
         }
         if (needsKey && !PageFiles.isName(request.path()) && !hasKey(request)) {
-            throw new Refusal(403, "refused: open the whole address that scripts/client web has printed");
+            throw new Refusal(403, "refused: open the full URL that scripts/client web printed");
         }
         if (isPost && !isSame(token, request.header("X-Quorumlog-Token"))) {
-            throw new Refusal(403, "refused: the page is older than the console; load it again");
+            throw new Refusal(403, "refused: the console was restarted; reload the page");
         }
     }
 

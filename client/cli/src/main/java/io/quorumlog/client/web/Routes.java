@@ -86,7 +86,7 @@ final class Routes {
         if (request.method().equals("POST") && node.matches()) {
             command(request, node.group(2), Integer.parseInt(node.group(1)));
         } else if (!request.method().equals("GET")) {
-            throw new Refusal(405, "there is no " + request.method() + " " + request.path());
+            throw new Refusal(405, "unsupported request: " + request.method() + " " + request.path());
         } else if (payload.matches()) {
             payload(request, Long.parseLong(payload.group(1)));
         } else {
@@ -163,8 +163,8 @@ final class Routes {
         if (demo == null || !guard.hasKey(request) || !demo.isWatched(cluster)) {
             throw new Refusal(
                     403,
-                    "refused: only the address that scripts/client web has printed allows that, for nodes that"
-                            + " scripts/cluster has started here");
+                    "refused: this action requires the full URL that scripts/client web printed, and nodes that"
+                            + " scripts/cluster started on this machine");
         }
         demo.run(action, node);
         request.answer(json -> {});

@@ -62,7 +62,7 @@ export class Append {
     #pin(last) {
         this.#pinned = last;
         this.#onlyIf.checked = last !== null;
-        put($('only-if-text'), last === null ? 'Only if nothing comes between'
+        put($('only-if-text'), last === null ? 'Only if nothing else is appended first'
             : last ? `Only if ${whole.format(last)} is still the last entry` : 'Only if the log is still empty');
     }
 
@@ -103,8 +103,8 @@ export class Append {
                 this.#answer('good', `Appended as entry ${whole.format(index)} in ${took(micros)}.`, 'It is on disk on a majority of the nodes.');
                 break;
             case 409:
-                this.#answer('warn', 'Not appended.', `${whole.format(last)} has come between.`, [
-                    ['Look at what came', () => this.#entries.after(before)], ['Append anyway', () => {
+                this.#answer('warn', 'Not appended.', `Entry ${whole.format(last)} was appended in the meantime.`, [
+                    ['Show the new entries', () => this.#entries.after(before)], ['Append anyway', () => {
                         this.#pin(null);
                         this.#send();
                     }]]);
@@ -116,11 +116,11 @@ export class Append {
                 this.#answer('bad', 'Not appended:', `${reason}. Your text is still here.`, [again]);
                 break;
             case 504:
-                this.#answer('warn', 'Uncertain:', `${reason}. It may or may not be in the log. Look before you send it again.`,
-                    [[`Look for it after ${whole.format(before)}`, () => this.#look(text, before)]]);
+                this.#answer('warn', 'Uncertain:', `${reason}. It may or may not be in the log. Check before you send it again.`,
+                    [[`Search for it after ${whole.format(before)}`, () => this.#look(text, before)]]);
                 break;
             default:
-                this.#answer('bad', status === 502 ? 'The node refused it:' : 'Not appended:', `${reason}.`);
+                this.#answer('bad', status === 502 ? 'The node rejected it:' : 'Not appended:', `${reason}.`);
         }
     }
 
@@ -140,10 +140,10 @@ export class Append {
             const which = missing({first: before + 1, last: before + trimmed});
             this.#answer('warn', 'Still uncertain:', `${which} It may have been among them.`, [['Send it again', () => this.#send()]]);
         } else if (isDone) {
-            this.#answer('warn', 'It is not in the log', 'up to now.', [['Send it again', () => this.#send()]]);
+            this.#answer('warn', 'It is not in the log', 'so far.', [['Send it again', () => this.#send()]]);
         } else {
-            this.#answer('warn', 'Still uncertain:', problem || 'the search has not come to its end. Go on with it below.',
-                [[`Look for it after ${whole.format(before)}`, () => this.#look(text, before)]]);
+            this.#answer('warn', 'Still uncertain:', problem || 'the search has not finished. Continue it below.',
+                [[`Search for it after ${whole.format(before)}`, () => this.#look(text, before)]]);
         }
     }
 

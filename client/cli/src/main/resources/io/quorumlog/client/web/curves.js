@@ -44,9 +44,9 @@ export class Curves {
         this.#commits.show(this.#seconds, starts);
         this.#marks(elections);
         this.#lookAt(this.#looked && this.#seconds.includes(this.#looked) ? this.#looked : null);
-        this.#appends.svg.setAttribute('aria-label', `Appends a second over two minutes, now ${rounded.format(now?.appends ?? 0)}`);
+        this.#appends.svg.setAttribute('aria-label', `Appends per second over two minutes, now ${rounded.format(now?.appends ?? 0)}`);
         this.#commits.svg.setAttribute('aria-label', now && now.p50 !== null
-            ? `Time to commit over two minutes, now ${ms(now.p50)} ms in the median, 99 % within ${ms(now.p99)} ms` : 'Time to commit over two minutes, now nothing to measure');
+            ? `Commit latency over two minutes, now p50 ${ms(now.p50)} ms, p99 ${ms(now.p99)} ms` : 'Commit latency over two minutes, no current data');
     }
 
     /** The figures of the second under the pointer, or of now. @param {Second | null} second */

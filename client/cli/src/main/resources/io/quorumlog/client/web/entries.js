@@ -140,9 +140,9 @@ export class Entries {
             }
             this.#shown = entries;
             this.#trimmed = trimmed;
-            this.#note = entries.length ? note : `${note} There is no entry.`;
+            this.#note = entries.length ? note : `${note} No entries found.`;
         } catch (error) {
-            this.#note = `${note} ${error instanceof TypeError ? 'The console does not answer.' : `${/** @type {Error} */ (error).message}.`}`;
+            this.#note = `${note} ${error instanceof TypeError ? 'The console is not responding.' : `${/** @type {Error} */ (error).message}.`}`;
         }
         this.#draw();
     }
@@ -155,19 +155,19 @@ export class Entries {
         } else if ('text' in place) {
             await this.search(typed);
         } else if ('from' in place) {
-            const window = this.#window(place, `From entry ${whole.format(place.from)} on.`);
+            const window = this.#window(place, `From entry ${whole.format(place.from)} onward.`);
             this.#number = typed;
             await window;
         } else {
             const isToday = new Date(place.at).toDateString() === new Date().toDateString();
             const day = isToday ? '' : `${new Date(place.at).toLocaleDateString('en', {day: 'numeric', month: 'long'})}, `;
-            await this.#window(place, `From ${day}${clock(place.at)} on, your time.`);
+            await this.#window(place, `From ${day}${clock(place.at)} onward, local time.`);
         }
     }
 
     /** Entries behind an index. @param {number} index */
     async after(index) {
-        await this.#window({from: index + 1}, `From entry ${whole.format(index + 1)} on.`);
+        await this.#window({from: index + 1}, `From entry ${whole.format(index + 1)} onward.`);
     }
 
     /**
@@ -247,19 +247,19 @@ export class Entries {
         const last = this.#shown.at(-1);
         const newer = last && this.#newest.length ? this.#newest[this.#newest.length - 1].index - last.index : 0;
         put($('hold'), this.#isLive ? 'Pause' : newer > 0 ? `Newest (${rounded.format(newer)} more)` : 'Newest');
-        put($('entries-title'), this.#isLive ? 'Newest entries' : this.#search || this.#note ? 'Entries found' : 'Entries, held still');
+        put($('entries-title'), this.#isLive ? 'Newest entries' : this.#search || this.#note ? 'Entries found' : 'Entries (paused)');
         const note = this.#search ? found(this.#search) : this.#note;
         $('entries-note').hidden = !note;
         put($('note-text'), note);
         $('as-text').hidden = !this.#number;
         if (this.#search) {
-            put($('older'), this.#search.isRunning ? 'Stop' : 'Go on');
+            put($('older'), this.#search.isRunning ? 'Stop' : 'Continue');
             $('older').hidden = this.#search.isDone;
             put($('entries-more'), reached(this.#search));
         } else {
             put($('older'), 'Older');
             $('older').hidden = !this.#shown.length || this.#shown[0].index < 3 || this.#trimmed.some(t => t.last < this.#shown[0].index);
-            put($('entries-more'), this.#isLive && this.#more ? `… ${rounded.format(this.#more)} more each second` : '');
+            put($('entries-more'), this.#isLive && this.#more ? `… ${rounded.format(this.#more)} more per second` : '');
         }
         $('hold').hidden = !this.#shown.length && this.#isLive;
     }
@@ -270,7 +270,7 @@ function found({hits, text, isDone, isRunning, trimmed}) {
     const rest = trimmed ? ` ${whole.format(trimmed)} older ${trimmed === 1 ? 'entry is' : 'entries are'} trimmed.` : '';
     const short = text.length > 60 ? `${text.slice(0, 60)}…` : text;
     if (!hits.length) {
-        return isDone ? `No entry has “${short}”.${rest}` : isRunning ? `Searching for “${short}”.` : `No entry with “${short}” so far.`;
+        return isDone ? `No entry contains “${short}”.${rest}` : isRunning ? `Searching for “${short}”.` : `No entry with “${short}” so far.`;
     }
     return `${whole.format(hits.length)} ${hits.length === 1 ? 'entry' : 'entries'} with “${short}”${isDone ? '' : ' so far'}.${rest}`;
 }
@@ -278,7 +278,7 @@ function found({hits, text, isDone, isRunning, trimmed}) {
 /** How far a search has come. @param {Search} search */
 function reached({reached: index, isDone, problem}) {
     if (problem) {
-        return `The search broke off: ${problem}.`;
+        return `The search failed: ${problem}.`;
     }
-    return isDone ? '' : index === null ? 'from the newest entry on' : `searched back to entry ${whole.format(index)}`;
+    return isDone ? '' : index === null ? 'starting from the newest entry' : `searched back to entry ${whole.format(index)}`;
 }

@@ -42,7 +42,7 @@ export class EntryRow {
         put(this.#payload, shown(this.entry, format));
         const cut = cutBytes(this.entry);
         if (isOpen && cut && !this.#rest.firstChild) {
-            this.#rest.append(`${whole.format(cut)} bytes more. `,
+            this.#rest.append(`${whole.format(cut)} more bytes. `,
                 payloadLink(this.entry.index, `Save all ${whole.format(this.entry.bytes)}`));
         }
         if (isOpen && cut) {
@@ -68,10 +68,10 @@ export class EntryRow {
         this.#held = key;
         const who = members.flatMap((m, i) => holds[i] === 'yes' ? [m.id] : []);
         const unknown = members.filter(m => !m.answers && m.id !== null).map(m => m.id);
-        this.#holders.replaceChildren(make('span', {class: 'unseen'}, who.length ? `on node ${who.join(', ')}` : 'on no node that answers'),
+        this.#holders.replaceChildren(make('span', {class: 'unseen'}, who.length ? `on node ${who.join(', ')}` : 'not on any reachable node'),
             ...members.length > MOST_NAMED ? [make('i', {class: 'count', 'aria-hidden': true}, `${who.length} of ${members.length}`)]
                 : members.map((m, i) => make('i', {class: holds[i], 'aria-hidden': true}, String(m.id ?? '?'))));
-        this.#holders.title = `On disk at node ${who.join(', ') || '–'}${unknown.length ? `; node ${unknown.join(', ')} can’t be asked` : ''}`;
+        this.#holders.title = `On disk on node ${who.join(', ') || '–'}${unknown.length ? `; node ${unknown.join(', ')} unreachable` : ''}`;
     }
 }
 
@@ -87,8 +87,8 @@ export const trimmedRow = trimmed => make('li', {class: 'gap'}, missing(trimmed)
 export function gapRow(entry, before) {
     const [first, last] = [before.index + 1, entry.index - 1];
     const which = first === last ? whole.format(first) : `${whole.format(first)} to ${whole.format(last)}`;
-    const own = first === last ? 'its leader’s own entry' : 'its leaders’ own entries';
+    const own = first === last ? 'an internal entry' : 'internal entries';
     return make('li', {class: 'gap'}, entry.term === before.term
-        ? `${which} ${first === last ? 'is a leader’s own entry' : 'are leaders’ own entries'}.`
+        ? `${which} ${first === last ? 'is an internal entry' : 'are internal entries'}.`
         : `Term ${entry.term} begins. ${which} ${first === last ? 'is' : 'are'} ${own}.`);
 }

@@ -16,11 +16,11 @@ export class Headline {
         this.#cluster = cluster;
         this.#seenAt = Date.now();
         const {leader, answering, members} = cluster;
-        const text = leader ? `Node ${leader.id} leads` : answering.length ? 'Nobody leads' : 'No node answers';
+        const text = leader ? `Node ${leader.id} is the leader` : answering.length ? 'No leader' : 'No node is responding';
         put($('headline'), text);
         $('headline').className = leader ? '' : 'bad';
         this.#facts();
-        this.#announce(answering.length ? `${text}${leader ? `, term ${leader.term}` : ''}, ${answering.length} of ${members.length} answer` : text);
+        this.#announce(answering.length ? `${text}${leader ? `, term ${leader.term}` : ''}, ${answering.length} of ${members.length} reachable` : text);
     }
 
     /** @param {number} rate appends a second */
@@ -36,11 +36,11 @@ export class Headline {
      */
     onBroken(reason) {
         this.#cluster = null;
-        put($('headline'), reason ? 'This page hears nothing' : 'The console has ended');
+        put($('headline'), reason ? 'Live updates have stopped' : 'The console has stopped');
         $('headline').className = 'bad';
         $('facts').replaceChildren(reason ? `: ${reason}.` : '. Start it again with ', ...reason ? [] : [make('code', {}, 'scripts/client web')],
-            ...this.#seenAt ? [make('small', {}, `All figures are those of ${clock(this.#seenAt)}.`)] : []);
-        this.#announce(reason ? `This page hears nothing: ${reason}` : 'The console has ended');
+            ...this.#seenAt ? [make('small', {}, `Showing data as of ${clock(this.#seenAt)}.`)] : []);
+        this.#announce(reason ? `Live updates have stopped: ${reason}` : 'The console has stopped');
     }
 
     /** Read aloud, and so only written when it is news. @param {string} news */
@@ -59,7 +59,7 @@ export class Headline {
         const isLess = answering.length < members.length;
         const parts = [
             ...leader ? [make('span', {}, `term ${leader.term}`)] : [],
-            ...answering.length ? [make('span', {class: isLess ? 'less' : ''}, `${answering.length} of ${members.length} answer`)] : [],
+            ...answering.length ? [make('span', {class: isLess ? 'less' : ''}, `${answering.length} of ${members.length} reachable`)] : [],
             ...leader ? [make('span', {}, `${rounded.format(this.#rate)} append${this.#rate === 1 ? '' : 's'}/s`)] : [],
         ];
         $('facts').replaceChildren(...parts.flatMap(part => [', ', part]));

@@ -9,7 +9,7 @@ import {isDead, keyOf} from './cluster.js';
 
 /** Columns of figures, with their names where the table has no head. */
 const COLUMNS = /** @type {const} */ ({
-    term: 'Term', last: 'Last entry', commit: 'Committed', behind: 'Behind', acknowledge: 'Acks in, ms', flush: 'Flushes in, ms', up: 'Up for',
+    term: 'Term', last: 'Last entry', commit: 'Committed', behind: 'Lag', acknowledge: 'Ack (ms)', flush: 'Flush (ms)', up: 'Uptime',
 });
 
 /** @type {[Verb, string][]} */
@@ -58,7 +58,7 @@ class MemberRow {
      */
     show(m, cluster, figures) {
         this.node.className = m.answers ? m.role : 'silent';
-        put(this.#role, m.answers ? m.role + (m.blank ? ', blank' : '') : `no answer for ${duration(m.silentMs)}`);
+        put(this.#role, m.answers ? m.role + (m.blank ? ', blank' : '') : `no response for ${duration(m.silentMs)}`);
         put(this.#address, m.address);
         put(this.#problem, m.answers ? '' : m.problem);
         const texts = m.answers ? {

@@ -83,9 +83,9 @@ export class Player {
         const election = elections[number];
         this.#election = election;
         this.#show(true);
-        put($('steps-title'), `How node ${election.winner} came to lead`);
+        put($('steps-title'), `How node ${election.winner} became the leader`);
         const differ = election.differ >= 1000 ? ` Clocks differ by at least ${Math.floor(election.differ / 1000)}\u00a0ms.` : '';
-        put($('steps-about'), `Term ${election.term}, recorded at ${clock(election.start / 1000)}. It took ${took(election.micros)}; the bars show where they went.${differ}`);
+        put($('steps-about'), `Term ${election.term}, recorded at ${clock(election.start / 1000)}. It took ${took(election.micros)}; the bars show where the time went.${differ}`);
         $('which-label').hidden = elections.length < 2;
         this.#which.replaceChildren(...elections.map((e, i) => make('option', {value: i}, `Term ${e.term}, ${clock(e.start / 1000)}`)).reverse());
         this.#which.value = String(number);

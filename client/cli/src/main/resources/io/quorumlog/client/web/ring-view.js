@@ -17,7 +17,7 @@ const share = behind => behind <= 0 ? 1 : Math.max(0.08, 0.96 - 0.11 * Math.log1
 function memberNow(m, {longest, lastClient}, rate) {
     const id = keyOf(m);
     if (!m.answers) {
-        return {id, look: 'silent', word: 'no answer', detail: `for ${duration(m.silentMs)}`, has: 0, committed: 0};
+        return {id, look: 'silent', word: 'no response', detail: `for ${duration(m.silentMs)}`, has: 0, committed: 0};
     }
     if (!lastClient) {
         return {id, look: m.role, word: m.role, detail: 'empty log', has: 0, committed: 0};

@@ -50,9 +50,9 @@ export class Search {
                 hasEnded = end !== undefined;
                 this.#onNews();
             }
-            this.problem = hasEnded ? '' : 'the console broke it off';
+            this.problem = hasEnded ? '' : 'the console aborted it';
         } catch (error) {
-            this.problem = this.#stop.signal.aborted ? '' : error instanceof TypeError ? 'the console does not answer' : String(/** @type {Error} */ (error).message);
+            this.problem = this.#stop.signal.aborted ? '' : error instanceof TypeError ? 'the console is not responding' : String(/** @type {Error} */ (error).message);
         }
         this.isRunning = false;
         this.#onNews();

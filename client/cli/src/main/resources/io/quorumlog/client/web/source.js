@@ -159,13 +159,13 @@ export class Source {
      */
     async #post(path, body) {
         if (this.#broken !== null) {
-            return {...NOTHING, status: 503, text: this.#broken || 'the console has ended'};
+            return {...NOTHING, status: 503, text: this.#broken || 'the console has stopped'};
         }
         try {
             const response = await this.#ask(path, {method: 'POST', body});
             return {...NOTHING, ...await response.json(), status: response.status};
         } catch {
-            return {...NOTHING, status: 504, text: 'this page’s own request broke'};
+            return {...NOTHING, status: 504, text: 'the request to the console failed'};
         }
     }
 

@@ -53,34 +53,34 @@ export class Story {
         const revive = isDemo ? silent.slice(0, 1).map(m => this.#revive(m)) : [];
         if (!answering.length) {
             return members.every(m => /^(127\.0\.0\.1|localhost|\[::1\]):/.test(m.address))
-                ? {text: 'Start the cluster, and this page goes on by itself:', more: 'scripts/cluster start', offers: []}
-                : {text: 'This page goes on by itself when a node answers.', more: '', offers: []};
+                ? {text: 'Start the cluster, and this page will reconnect automatically:', more: 'scripts/cluster start', offers: []}
+                : {text: 'This page will reconnect automatically when a node responds.', more: '', offers: []};
         }
         if (!leader) {
             return {
-                text: answering.length < majority ? `${majority} of ${members.length} must answer to elect a leader.` : 'The members elect a leader.',
-                more: 'Nothing that was committed is lost. Until then the log can be read, and appends are refused.', offers: revive,
+                text: answering.length < majority ? `${majority} of ${members.length} members must be reachable to elect a leader.` : 'The members are electing a leader.',
+                more: 'No committed entries are lost. Until there is a leader, reads work but appends are rejected.', offers: revive,
             };
         }
         if (silent.length && newest && age < FRESH_MS) {
-            const fell = silent.some(m => m.id === newest.old) ? `Node ${newest.old} fell silent. ` : '';
-            return {text: `${fell}Node ${newest.winner} was elected in ${took(newest.micros)}.`, more: 'Nothing that was committed is lost.', offers: [watch, ...revive]};
+            const fell = silent.some(m => m.id === newest.old) ? `Node ${newest.old} stopped responding. ` : '';
+            return {text: `${fell}Node ${newest.winner} was elected in ${took(newest.micros)}.`, more: 'No committed entries were lost.', offers: [watch, ...revive]};
         }
         if (silent.length) {
             return {
-                text: silent.length === 1 ? `Node ${silent[0].id} does not answer. The log goes on without it.`
-                    : `Nodes ${silent.map(m => m.id).join(' and ')} do not answer. The log goes on without them.`,
-                more: answering.length === majority ? 'If one more falls silent, appends stop.' : '', offers: revive,
+                text: silent.length === 1 ? `Node ${silent[0].id} is not responding. The cluster continues without it.`
+                    : `Nodes ${silent.map(m => m.id).join(' and ')} are not responding. The cluster continues without them.`,
+                more: answering.length === majority ? 'If one more node fails, appends will stop.' : '', offers: revive,
             };
         }
         const kill = isDemo ? [{label: `Kill node ${leader.id}`, action: () => this.#act(leader.id, 'kill')}] : [];
-        const invite = isDemo && members.length > 2 ? 'Kill it, and see the others elect the next one.' : '';
+        const invite = isDemo && members.length > 2 ? 'Kill it and watch the others elect a new leader.' : '';
         if (!cluster.lastClient) {
             return {text: 'Every member is ready, and the log is empty.', more: '', offers: []};
         }
         return newest
             ? {text: `Node ${newest.winner} was elected in ${took(newest.micros)}, ${age < 5000 ? 'just now' : `${duration(age)} ago`}.`, more: invite, offers: [watch, ...kill]}
-            : {text: `Node ${leader.id} leads.`, more: invite, offers: kill};
+            : {text: `Node ${leader.id} is the leader.`, more: invite, offers: kill};
     }
 
     /** @param {Member} m @returns {Offer} */

@@ -12,36 +12,36 @@ import {whole} from './format.js';
  * @type {[string, string][]}
  */
 const FOLLOWS = [
-    ['a later term', 'Somebody has opened a new term. It goes along, and writes that to its disk.'],
-    ['leaves the election', 'Two ask at the same moment. One gives way, so that the votes are not split.'],
-    ['lost the election', 'Too many have refused. It waits for a short random while, and then asks again unless another has won.'],
-    ['voted for', 'It has found a candidate that it can vote for, and gives up its own attempt.'],
-    ['no majority heard', 'The others may have elected another leader, so it must not go on as one.'],
-    ['no flush', 'A leader whose disk hangs makes room for another.'],
-    ['won the pre-vote', 'A vote must be on disk before it counts, and its disk is busy.'],
-    ['a member has a log', 'Only who has the log may lead.'],
+    ['a later term', 'Another node has started a new term. This node adopts the term and writes it to disk.'],
+    ['leaves the election', 'Two nodes are campaigning at the same time. One withdraws to avoid a split vote.'],
+    ['lost the election', 'Too many members refused. The node retries after a short random delay, unless another node has won.'],
+    ['voted for', 'The node has voted for another candidate and ends its own campaign.'],
+    ['no majority heard', 'The others may have elected another leader, so this node steps down.'],
+    ['no flush', 'A leader whose disk has stalled steps down.'],
+    ['won the pre-vote', 'A vote must be on disk before it counts, and this node’s disk is busy.'],
+    ['a member has a log', 'Only a member that has the log can become the leader.'],
 ];
 
 /** @type {[string, string][]} */
 const ASKS = [
-    ['leader', 'The leader gives its place away on purpose. Even so, the others are asked first.'],
-    ['no majority answered', 'It asks again until a majority answers. No entry can be committed meanwhile.'],
-    ['nobody won', 'The last attempt had no winner. It asks again.'],
-    ['all members', 'All are there, and nobody leads yet.'],
-    ['', 'It asks first whether the others would vote for it, so that it disturbs nobody for nothing.'],
+    ['leader', 'The leader is transferring leadership. Its successor still starts with a pre-vote.'],
+    ['no majority answered', 'The node retries until a majority responds. No entries can be committed until then.'],
+    ['nobody won', 'The last election had no winner, so the node tries again.'],
+    ['all members', 'All members are up, and there is no leader yet.'],
+    ['', 'The node first checks whether it could win (a pre-vote), to avoid disrupting the cluster.'],
 ];
 
 /** @type {[string, string][]} */
 const REFUSES = [
-    ['voted for', 'One vote a term, and this one is given.'],
-    ['its log is behind', 'It could lack entries that were committed. So it must not lead.'],
-    ['asks for votes itself', 'Two ask at the same moment. The lower number goes first, so that the votes are not split.'],
-    ['hears leader', 'Its leader is there, so it needs no other.'],
-    ['leads', 'It leads itself.'],
-    ['it is blank', 'A member whose log was empty or damaged could lack entries that were committed.'],
-    ['is blank', 'Its log was empty or damaged. So it asks all the others before it votes.'],
-    ['term', 'The question comes too late.'],
-    ['', 'Only who surely has all that it once acknowledged may vote.'],
+    ['voted for', 'Each member has one vote per term, and this node has already voted.'],
+    ['its log is behind', 'The candidate could be missing committed entries, so it must not become the leader.'],
+    ['asks for votes itself', 'Two nodes are campaigning at the same time. The lower ID goes first to avoid a split vote.'],
+    ['hears leader', 'This node still hears from its leader, so no election is needed.'],
+    ['leads', 'This node is the leader.'],
+    ['it is blank', 'A member whose log was empty or damaged could be missing committed entries.'],
+    ['is blank', 'This node’s log was empty or damaged, so it checks with all other members before it votes.'],
+    ['term', 'The request is for an outdated term.'],
+    ['', 'A member may vote only if it is sure to have every entry that it acknowledged.'],
 ];
 
 /**
@@ -58,17 +58,17 @@ const meaning = (meanings, reason) => meanings.find(([begin]) => reason.startsWi
  */
 function role(me, {role: now, term, leader, reason}, members) {
     if (now === 'follower' && leader) {
-        return [`${me} follows node ${leader}, term ${term}: ${reason}`, 'It knows now who leads, and takes entries from there.'];
+        return [`${me} follows node ${leader}, term ${term}: ${reason}`, 'The node now knows the leader and replicates its log.'];
     }
     const sentence = `${me} is ${now}, term ${term}: ${reason}`;
     switch (now) {
         case 'pre-candidate':
             return [sentence, meaning(ASKS, reason)];
         case 'candidate':
-            return [sentence, 'A majority would. It opens a new term, and writes that to its disk before it asks for votes.'];
+            return [sentence, 'A majority would vote for this node. It starts a new term and writes it to disk before requesting votes.'];
         case 'leader':
-            return [sentence, members === 1 ? 'One of one is a majority.'
-                : `${Math.floor(members / 2) + 1} of ${members} votes are a majority. It tells the others at once.`];
+            return [sentence, members === 1 ? 'In a single-node cluster, one vote is a majority.'
+                : `${Math.floor(members / 2) + 1} of ${members} votes are a majority. The new leader notifies the others immediately.`];
         default:
             return [sentence, meaning(FOLLOWS, reason)];
     }
@@ -80,7 +80,7 @@ function role(me, {role: now, term, leader, reason}, members) {
  * @returns {[string, string]}
  */
 function refusal(me, {isPreVote, term, candidate, reason}) {
-    const what = isPreVote ? `would not vote for node ${candidate} in term ${term}` : `refuses node ${candidate} its vote, term ${term}`;
+    const what = isPreVote ? `would not vote for node ${candidate} in term ${term}` : `refuses to vote for node ${candidate} in term ${term}`;
     return [`${me} ${what}: ${reason.replace(/^is blank: /, '')}`, meaning(REFUSES, reason)];
 }
 
@@ -93,21 +93,21 @@ function words({node, said, text}, members) {
     const me = `Node ${node}`;
     switch (said.kind) {
         case 'start':
-            return [`${me} has started`, 'It reads its log, and looks for the others.'];
+            return [`${me} has started`, 'The node reads its log and connects to the other members.'];
         case 'peer':
-            return said.isUp ? [`${me} is connected with node ${said.peer}`, '']
-                : [`${me} has lost node ${said.peer}: the connection broke`, 'The process at its other end is gone, so no timeout has to run out first.'];
+            return said.isUp ? [`${me} is connected to node ${said.peer}`, '']
+                : [`${me} lost its connection to node ${said.peer}`, 'The other process is gone, so there is no need to wait for a timeout.'];
         case 'role':
             return role(me, said, members);
         case 'refusal':
             return refusal(me, said);
         case 'vote':
             return said.candidate === node
-                ? [`${me} votes for itself, term ${said.term}`, 'The vote counts once it is on disk: that is most of the wait here.']
-                : [`${me} votes for node ${said.candidate}, term ${said.term}`, 'One vote a term. It is sent when it is on disk, and never taken back.'];
+                ? [`${me} votes for itself, term ${said.term}`, 'The vote counts only once it is on disk, which takes most of the time in this step.']
+                : [`${me} votes for node ${said.candidate}, term ${said.term}`, 'Each member has one vote per term. The vote is sent once it is on disk, and is final.'];
         case 'commit':
             return [`${me} commits entry ${whole.format(said.index)}, the first of term ${said.term}`,
-                'The log goes on. What was committed before is all still there.'];
+                'Appends resume. All previously committed entries are preserved.'];
         default:
             return [`${me}: ${text}`, ''];
     }

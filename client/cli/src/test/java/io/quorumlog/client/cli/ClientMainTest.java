@@ -228,16 +228,16 @@ class ClientMainTest {
         assertFails(
                 command("append", "x"),
                 node.address()
-                        + " says NOAUTH Authentication required. --user NAME or --tls-cert FILE says who you are");
+                        + " replied NOAUTH Authentication required. Authenticate with --user NAME or --tls-cert FILE");
         assertEquals(2, command("--user", "app", "append", "x"));
         assertTrue(errors().startsWith("client: user 'app' needs a password: set QUORUMLOG_PASSWORD"), errors());
         typedPassword = "wrong";
         assertFails(
                 command("--user", "app", "append", "x"),
-                node.address() + " says WRONGPASS invalid username-password pair or user is disabled.");
+                node.address() + " replied WRONGPASS invalid username-password pair or user is disabled.");
         assertFails(
                 command("auth", "app", "secret"),
-                "nothing was sent: the client logs in by itself, as scripts/client --user NAME, and asks for the password");
+                "nothing was sent: to authenticate, run scripts/client --user NAME, which prompts for the password");
         assertFalse(node.received().contains("AUTH app secret"));
     }
 
@@ -248,10 +248,10 @@ class ClientMainTest {
         assertFails(command("append"), "wrong number of arguments for 'append'; try help");
         assertFails(command("appendif", "01", "x"), "last '01': plain decimal digits expected");
         assertFails(command("tail", "x\n"), "from 'x\\n': plain decimal digits expected");
-        assertFails(command("transfer", "99999"), "id 99999: 1 to 65535");
+        assertFails(command("transfer", "99999"), "id 99999: must be from 1 to 65535");
         assertEquals("", output());
         node.knowsNoLeader();
-        assertFails(command("leader"), "no leader is known now");
+        assertFails(command("leader"), "no leader is currently known");
     }
 
     @Test
@@ -288,7 +288,7 @@ class ClientMainTest {
         });
 
         assertEquals(1, command("transfer", "2"));
-        assertTrue(errors().contains("may or may not happen"), errors());
+        assertTrue(errors().contains("may or may not take effect"), errors());
         assertFalse(errors().contains("entry"), errors());
     }
 
@@ -450,7 +450,7 @@ class ClientMainTest {
     void commandThatConcernsAConnectionIsRefused() {
         assertFails(
                 command("hello", "3"),
-                "ERR HELLO concerns a connection, and this client has several: nothing was sent");
+                "ERR HELLO applies to a single connection, but this client uses several: nothing was sent");
         assertEquals(1, filter("multi\n"));
         assertEquals(List.of(), node.received());
     }
@@ -515,13 +515,13 @@ class ClientMainTest {
         Path state = directory.resolve("state");
         Files.writeString(state, "ff00 7\n");
         assertEquals(1, command("tail", "--state", state.toString()));
-        assertTrue(errors().contains("is of cluster ff00, and this is ab12"), errors());
+        assertTrue(errors().contains("belongs to cluster ff00, but this is cluster ab12"), errors());
 
         Files.write(state, new byte[] {(byte) 0xFF, 1});
         assertEquals(1, command("tail", "--state", state.toString()));
-        assertTrue(errors().contains("it holds something else"), errors());
+        assertTrue(errors().contains("is not a valid state file for tail --state"), errors());
         assertEquals(1, command("tail", "--state", directory + "/none/state"));
-        assertTrue(errors().contains("nothing can be made in its directory"), errors());
+        assertTrue(errors().contains("can't create files in its directory"), errors());
         assertEquals(1, command("tail"));
     }
 
@@ -539,7 +539,7 @@ class ClientMainTest {
         assertFails(command("read", "1"), "entries below 3 are trimmed");
         assertFails(
                 command("tail", "1"),
-                "trimmed before they were read: entries 1 to 2, 2 in all; with --skip-trimmed, tail goes on at 3");
+                "trimmed before they were read: entries 1 to 2, 2 in total; use --skip-trimmed to continue at 3");
 
         node.trim(4);
         assertEquals(0, filter("tail 0\nlast\n"), "it ends, though the last entry never comes");
@@ -555,14 +555,14 @@ class ClientMainTest {
         for (int i = 0; i < 2; i++) { // however often it is started again
             assertFails(
                     command("tail", "--state", state.toString()),
-                    "trimmed before they were read: entries 2 to 3, 2 in all; with --skip-trimmed, tail goes on at 4");
+                    "trimmed before they were read: entries 2 to 3, 2 in total; use --skip-trimmed to continue at 4");
             assertEquals("", output());
             assertEquals("ab12 1\n", Files.readString(state));
         }
 
         assertEquals(0, filter("tail --state " + state + " --skip-trimmed --raw\nlast\n"));
         assertEquals("d\ne\n5\n", output());
-        assertEquals("client: trimmed before they were read: entries 2 to 3, 2 in all; going on at 4\n", errors());
+        assertEquals("client: trimmed before they were read: entries 2 to 3, 2 in total; continuing at 4\n", errors());
         assertEquals("ab12 5\n1 1000\n", Files.readString(state));
     }
 
@@ -574,7 +574,7 @@ class ClientMainTest {
         String lines = "tail --skip-trimmed --state " + state + "\nlast\n";
 
         assertEquals(0, filter(lines));
-        assertEquals("client: trimmed before they were read: entries 2 to 3, 2 in all; going on at 4\n", errors());
+        assertEquals("client: trimmed before they were read: entries 2 to 3, 2 in total; continuing at 4\n", errors());
         assertEquals(0, filter(lines));
         assertEquals("", errors());
         assertEquals("ab12 3\n", Files.readString(state));
@@ -593,7 +593,7 @@ class ClientMainTest {
 
         assertFails(
                 command("tail", "0", "--state", state.toString()),
-                "trimmed before they were read: entries 3 to 4, 2 in all; with --skip-trimmed, tail goes on at 5");
+                "trimmed before they were read: entries 3 to 4, 2 in total; use --skip-trimmed to continue at 5");
 
         assertEquals("1\ta\n2\tb\n", output());
         assertEquals("ab12 2\n1 1000\n", Files.readString(state));
@@ -601,7 +601,7 @@ class ClientMainTest {
 
     @Test
     void skipTrimmedIsNoNameOfAFile() {
-        assertFails(command("tail", "--state", "--skip-trimmed"), "--state needs a file behind it: tail --state FILE");
+        assertFails(command("tail", "--state", "--skip-trimmed"), "--state needs a file name: tail --state FILE");
     }
 
     @Test
@@ -622,7 +622,7 @@ class ClientMainTest {
             return isTrim;
         });
         assertEquals(1, command("trim", "4"));
-        assertTrue(errors().contains("it may or may not happen") && !errors().contains("the entry"), errors());
+        assertTrue(errors().contains("the request may or may not take effect") && !errors().contains("the entry"), errors());
     }
 
     @Test
@@ -886,7 +886,7 @@ class ClientMainTest {
                 () -> status.complete(command("web", "--port", String.valueOf(port), "--allow-host", "a.example")));
         console.start();
         String address = "http://127.0.0.1:" + port;
-        await().until(() -> output().equals("The console: " + address + "  (Ctrl+C ends it)\n"));
+        await().until(() -> output().equals("Web console: " + address + "  (press Ctrl+C to stop)\n"));
 
         try (InputStream page = URI.create(address).toURL().openStream()) {
             assertTrue(new String(page.readAllBytes(), StandardCharsets.UTF_8).startsWith("<!doctype html>"));
@@ -908,7 +908,7 @@ class ClientMainTest {
             int port = taken.getLocalPort();
             assertFails(
                     command("web", "--port", String.valueOf(port)),
-                    "can't listen on port " + port + " of 127.0.0.1: it is taken; --port chooses another");
+                    "can't listen on port " + port + " of 127.0.0.1: already in use; choose another with --port");
         }
     }
 
@@ -924,7 +924,7 @@ class ClientMainTest {
         assertEquals(2, command("web", "--nosuch"));
         assertEquals(2, command("web", "6580"));
         assertEquals(2, command("web", "--host", "[::x]"));
-        assertEquals("client: --host [::x]: no such address\n", errors());
+        assertEquals("client: --host [::x]: unknown host\n", errors());
         assertEquals(0, command("web", "--help"));
         assertTrue(output().startsWith("web [--port N]"), output());
     }
@@ -932,7 +932,7 @@ class ClientMainTest {
     @Test
     void consoleIsNoCommandAmongOthers() {
         assertEquals(1, filter("web\n"));
-        assertTrue(errors().contains("the console is started from the shell: scripts/client web"), errors());
+        assertTrue(errors().contains("start the console from the shell: scripts/client web"), errors());
         assertEquals(List.of(), node.received());
     }
 

@@ -368,7 +368,7 @@ class ClientProcessIT {
     void passwordIsAskedForAndNeverShownNorKept() throws Exception {
         node.serveOnly("app", "secret");
         terminal("TERM=xterm QUORUMLOG_USER=app", "");
-        awaitOutput("password of app: ");
+        awaitOutput("password for app: ");
         type("secret\r", PROMPT);
         enter("append a", "index 1");
         enter("AUTH app secret", "error: nothing was sent");
@@ -393,7 +393,7 @@ class ClientProcessIT {
         node.log().add("a");
         Path entries = directory.resolve("entries");
         terminal("TERM=xterm", "--user app read 1 </dev/null >'" + entries + "'");
-        awaitOutput("password of app: ");
+        awaitOutput("password for app: ");
         type("secret\r", "");
 
         assertEquals(0, end(session).status());

@@ -103,7 +103,7 @@ class ClusterWatchTest {
         await().until(() -> watch.rows().size() == 2 && watch.rows().get(1).state() != null);
 
         assertEquals(
-                "another cluster's node answers there",
+                "another cluster's node is at this address",
                 watch.rows().get(1).state().problem());
     }
 

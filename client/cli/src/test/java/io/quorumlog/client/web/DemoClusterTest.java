@@ -38,7 +38,7 @@ class DemoClusterTest {
         Path script = Files.createDirectories(clone.resolve("scripts")).resolve("cluster");
         Files.writeString(script, """
                 #!/bin/sh
-                if [ "$2" = 9 ]; then echo "cluster: node 9 does not run" >&2; exit 1; fi
+                if [ "$2" = 9 ]; then echo "cluster: node 9 is not running" >&2; exit 1; fi
                 echo "$@" >>"%s/told"
                 """.formatted(clone));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -111,7 +111,7 @@ class DemoClusterTest {
 
         assertEquals(List.of("kill 1", "restart 1", "pause 1", "resume 1"), told());
         assertEquals(502, failed.status());
-        assertEquals("{\"text\":\"cluster: node 9 does not run\"}", failed.body());
+        assertEquals("{\"text\":\"cluster: node 9 is not running\"}", failed.body());
         assertEquals(405, page.post("/nodes/1/wipe", "").status());
         assertEquals(405, page.post("/nodes/10/kill", "").status());
     }

@@ -75,7 +75,7 @@ class GuardedConsoleTest {
                 Browser.Answer answer = other.get(path);
                 assertEquals(403, answer.status(), path);
                 assertEquals(
-                        "{\"text\":\"refused: open the whole address that scripts/client web has printed\"}",
+                        "{\"text\":\"refused: open the full URL that scripts/client web printed\"}",
                         answer.body());
             }
         }
@@ -86,7 +86,7 @@ class GuardedConsoleTest {
         start("mistyped");
 
         try (Browser.Stream stream = page().events()) {
-            String cluster = stream.next("cluster", data -> data.contains("\"problem\":\"says WRONGPASS"));
+            String cluster = stream.next("cluster", data -> data.contains("\"problem\":\"replied WRONGPASS"));
             assertFalse(cluster.contains("mistyped"), cluster);
         }
     }

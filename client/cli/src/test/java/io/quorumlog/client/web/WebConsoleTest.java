@@ -396,7 +396,7 @@ class WebConsoleTest {
         try (Browser.Stream stream = browser().events()) {
             stream.next("entries", data -> data.contains("\"index\":2,"));
             node.fallSilent();
-            stream.next("cluster", data -> data.contains("\"problem\":\"connected, but silent\""));
+            stream.next("cluster", data -> data.contains("\"problem\":\"connected, but not responding\""));
             node.log().clear(); // as a restore of an older backup does
             // Staying down for several looks is part of the case: a restart takes at least that long.
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
@@ -412,7 +412,7 @@ class WebConsoleTest {
         second.fallSilent();
 
         try (Browser.Stream stream = browser().events()) {
-            stream.next("cluster", data -> data.contains("\"problem\":\"connected, but silent\""));
+            stream.next("cluster", data -> data.contains("\"problem\":\"connected, but not responding\""));
             for (int i = 1; i <= 4; i++) {
                 node.log().add("a");
                 String last = "\"last\":" + i + ",";

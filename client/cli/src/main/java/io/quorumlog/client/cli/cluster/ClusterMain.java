@@ -85,7 +85,7 @@ public final class ClusterMain {
         int id = existingTopology().parseId(idText);
         NodeSignals node = NodeSignals.of(data, List.of(id));
         if (!node.isAnyRunning()) {
-            throw CommandException.failure("node " + id + " does not run");
+            throw CommandException.failure("node " + id + " is not running");
         }
         node.send(signal);
         return node;

@@ -19,7 +19,7 @@ final class CommandException extends RuntimeException {
     }
 
     static CommandException usage(String message) {
-        return new CommandException(INVALID_INPUT, message + "; scripts/cluster help says more");
+        return new CommandException(INVALID_INPUT, message + "; see scripts/cluster help");
     }
 
     int status() {

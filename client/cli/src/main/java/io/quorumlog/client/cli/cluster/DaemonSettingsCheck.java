@@ -17,7 +17,7 @@ record DaemonSettingsCheck(Installation installation, Environment environment, T
             throw new CommandException(CommandException.INVALID_INPUT, check.text());
         }
         if (check.status() != 0) {
-            throw CommandException.failure(java() + " does not run");
+            throw CommandException.failure("can't run " + java());
         }
     }
 

@@ -32,7 +32,7 @@ record DataDirectory(Path path) {
     }
 
     String noClusterMessage() {
-        return "there is no cluster in " + path + "; scripts/cluster start makes one";
+        return "there is no cluster in " + path + "; create one with scripts/cluster start";
     }
 
     Optional<Topology> readTopology() throws IOException {
@@ -51,8 +51,8 @@ record DataDirectory(Path path) {
         String clientPort = values.getOrDefault("client_port", Integer.toString(Topology.DEFAULT.firstClientPort()));
         String peerPort = values.getOrDefault("peer_port", Integer.toString(Topology.DEFAULT.firstPeerPort()));
         if (!(nodes + " " + clientPort + " " + peerPort).matches("[1-9]( [1-9][0-9]{0,4}){2}")) {
-            throw CommandException.failure(topologyFile() + " does not say what it should; delete it, and start with"
-                    + " the ports and number of nodes as before");
+            throw CommandException.failure(topologyFile() + " is malformed; delete it, and start with"
+                    + " the same ports and number of nodes as before");
         }
         return Optional.of(
                 new Topology(Integer.parseInt(nodes), Integer.parseInt(clientPort), Integer.parseInt(peerPort)));
@@ -65,10 +65,10 @@ record DataDirectory(Path path) {
                 Files.createDirectories(path);
             }
         } catch (IOException e) {
-            throw CommandException.failure(path + " can't be made");
+            throw CommandException.failure(path + " can't be created");
         }
         if (!Files.isWritable(path)) {
-            throw CommandException.failure(path + " can't be written to");
+            throw CommandException.failure(path + " is not writable");
         }
         Path temporary = path.resolve("cluster.new");
         Files.writeString(

@@ -51,7 +51,7 @@ final class DirectoryLocks {
 
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) {
-                unsearchable.add(path + ", perhaps: it can't be searched (" + e + ")");
+                unsearchable.add(path + " (possibly; it can't be searched: " + e + ")");
                 return FileVisitResult.CONTINUE;
             }
         });

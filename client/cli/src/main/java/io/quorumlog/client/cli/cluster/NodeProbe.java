@@ -80,7 +80,7 @@ final class NodeProbe implements AutoCloseable {
             close();
             Throwable cause = e instanceof SSLException ? e : e.getCause();
             if (cause instanceof SSLException) {
-                refusal = Optional.of("no connection in TLS: " + cause.getMessage());
+                refusal = Optional.of("TLS connection failed: " + cause.getMessage());
             }
             return null;
         }
@@ -118,15 +118,15 @@ final class NodeProbe implements AutoCloseable {
             return Optional.empty();
         }
         if (failure.text().startsWith("ERR this port speaks TLS only")) {
-            return Optional.of("the nodes speak TLS only; set QUORUMLOG_TLS_CA");
+            return Optional.of("the nodes require TLS; set QUORUMLOG_TLS_CA");
         }
         if (!AUTHENTICATION_ERRORS.contains(failure.code())) {
             return Optional.empty();
         }
         return Optional.of(
                 credentials.hasUser()
-                        ? "the nodes refuse QUORUMLOG_USER=" + shownUser() + ": " + failure.text()
-                        : "the nodes answer only to users; set QUORUMLOG_USER and QUORUMLOG_PASSWORD");
+                        ? "the nodes rejected QUORUMLOG_USER=" + shownUser() + ": " + failure.text()
+                        : "the nodes require authentication; set QUORUMLOG_USER and QUORUMLOG_PASSWORD");
     }
 
     private String shownUser() {

@@ -36,7 +36,7 @@ final class NodeSignals {
         }
         if (!foreign.isEmpty()) {
             throw CommandException.failure(
-                    "not run by you, so only that user or root can do this: " + String.join(", ", foreign));
+                    "owned by another user, so only that user or root can do this: " + String.join(", ", foreign));
         }
         return new NodeSignals(data, ids, running);
     }
@@ -48,7 +48,7 @@ final class NodeSignals {
         if (!left.isEmpty()) {
             throw CommandException.failure("still running after " + STOP_TIMEOUT_S + " s: node "
                     + left.stream().map(String::valueOf).collect(Collectors.joining(" "))
-                    + "; scripts/cluster kill ID ends it");
+                    + "; force it to stop with scripts/cluster kill ID");
         }
     }
 

@@ -13,7 +13,7 @@ record RestartCommand(Installation installation, Environment environment, Termin
         new SavedSettings(data).read(id);
         if (!node.terminate().isEmpty()) {
             throw CommandException.failure("node " + id + " is still running after " + NodeSignals.STOP_TIMEOUT_S
-                    + " s; scripts/cluster kill " + id + " ends it");
+                    + " s; force it to stop with scripts/cluster kill " + id);
         }
         OsProcess process = new NodeLauncher(installation, topology, environment, terminal).launch(id, true);
         new DaemonSettingsCheck(installation, environment, terminal).warn(topology);

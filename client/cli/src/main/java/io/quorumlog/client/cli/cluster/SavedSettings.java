@@ -29,7 +29,7 @@ record SavedSettings(DataDirectory data) {
             return Optional.of(parse(Files.readString(file, StandardCharsets.ISO_8859_1)));
         } catch (IOException | IllegalArgumentException e) {
             throw CommandException.failure(
-                    file + " does not say what it should; delete it, and give the settings anew");
+                    file + " is malformed; delete it, and specify the settings again");
         }
     }
 

@@ -21,8 +21,8 @@ final class SettingChanges {
         names.addAll(now.keySet());
         for (String name : names) {
             if (!Objects.equals(before.get(name), now.get(name)) && reported.add(name)) {
-                terminal.warnRaw(name + " is " + describe(now.get(name)) + " now, and was " + describe(before.get(name))
-                        + " the last time");
+                terminal.warnRaw(name + " is now " + describe(now.get(name)) + ", but was " + describe(before.get(name))
+                        + " at the last start");
             }
         }
     }

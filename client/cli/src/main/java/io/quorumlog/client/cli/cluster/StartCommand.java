@@ -48,7 +48,7 @@ record StartCommand(Installation installation, Environment environment, Terminal
                 .map(String::valueOf)
                 .collect(Collectors.joining(" "));
         if (!taken.isEmpty()) {
-            throw CommandException.failure("already taken by another process: port " + taken + " of " + Topology.HOST);
+            throw CommandException.failure("already in use by another process: port " + taken + " of " + Topology.HOST);
         }
         plan.stoppedIds().forEach(new SavedSettings(installation.data())::read);
     }
@@ -73,11 +73,11 @@ record StartCommand(Installation installation, Environment environment, Terminal
                 ? "scripts/client"
                 : "scripts/client --servers " + String.join(",", addresses);
         PrintStream out = terminal.out();
-        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "ran already" : "run") + ", node "
-                + leader + " leads. Clients connect to:");
+        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "already running" : "running") + ", node "
+                + leader + " is the leader. Clients connect to:");
         addresses.forEach(address -> out.println("  " + address));
-        out.println("Next, type:");
+        out.println("Next, try:");
         out.println("  " + client + " append \"hello\"");
-        out.println("  " + client + " web             # the same in a browser");
+        out.println("  " + client + " web             # open the web console");
     }
 }

@@ -16,7 +16,7 @@ record StartPlan(Topology topology, Map<Integer, OsProcess> running) {
         int nodes = arguments.isEmpty() ? last.nodes() : parseSize(arguments.get(0));
         if (existing.isPresent() && nodes != last.nodes()) {
             throw CommandException.failure(
-                    data.path() + " holds a cluster of " + last.nodes() + "; scripts/cluster wipe deletes it");
+                    data.path() + " holds a cluster of " + last.nodes() + " node(s); delete it with scripts/cluster wipe");
         }
         int clientPort = port(environment, "CLIENT_PORT", last.firstClientPort());
         int peerPort = port(environment, "PEER_PORT", last.firstPeerPort());
@@ -27,8 +27,8 @@ record StartPlan(Topology topology, Map<Integer, OsProcess> running) {
         Topology topology = new Topology(nodes, clientPort, peerPort);
         Map<Integer, OsProcess> running = new NodeFinder(data).find(topology.ids());
         if (!running.isEmpty() && (clientPort != last.firstClientPort() || peerPort != last.firstPeerPort())) {
-            throw CommandException.failure(ports + ": nodes that run have " + last.firstClientPort() + " and "
-                    + last.firstPeerPort() + "; scripts/cluster stop ends them");
+            throw CommandException.failure(ports + ": the running nodes use " + last.firstClientPort() + " and "
+                    + last.firstPeerPort() + "; stop them with scripts/cluster stop");
         }
         return new StartPlan(topology, running);
     }

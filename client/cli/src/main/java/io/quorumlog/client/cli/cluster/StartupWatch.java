@@ -97,7 +97,7 @@ final class StartupWatch implements AutoCloseable {
         }
         if (!hasResponded) {
             throw CommandException.failure(
-                    "node " + node.id() + " does not answer within " + TIMEOUT_S + " s; see " + data.log(node.id()));
+                    "node " + node.id() + " did not respond within " + TIMEOUT_S + " s; see " + data.log(node.id()));
         }
         return true;
     }
@@ -113,14 +113,14 @@ final class StartupWatch implements AutoCloseable {
         }
         if (reason.isPresent()) {
             throw CommandException.failure(
-                    nodes.size() + " node(s) run, but who leads can't be asked: " + reason.get());
+                    nodes.size() + " node(s) running, but the leader can't be determined: " + reason.get());
         }
     }
 
     private boolean reportExited() {
         List<Node> exited =
                 nodes.stream().filter(node -> !node.process().isRunning()).toList();
-        exited.forEach(node -> terminal.warnRaw("node " + node.id() + " has ended: " + lastLogLine(node.id())));
+        exited.forEach(node -> terminal.warnRaw("node " + node.id() + " has exited: " + lastLogLine(node.id())));
         return !exited.isEmpty();
     }
 

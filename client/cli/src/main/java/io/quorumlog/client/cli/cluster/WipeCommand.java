@@ -16,7 +16,7 @@ import java.util.Optional;
 record WipeCommand(DataDirectory data, Terminal terminal) {
     void run(boolean isConfirmed) throws IOException, InterruptedException {
         if (Files.isSymbolicLink(data.path()) && !Files.isDirectory(data.path())) {
-            throw CommandException.failure(data.path() + " is a link to what is not there; nothing was deleted");
+            throw CommandException.failure(data.path() + " is a broken symbolic link; nothing was deleted");
         }
         List<String> external = externalLocations();
         String subject =
@@ -30,7 +30,7 @@ record WipeCommand(DataDirectory data, Terminal terminal) {
         Optional<String> held = DirectoryLocks.describeHeld(paths);
         if (held.isPresent()) {
             throw CommandException.failure(
-                    "a node that was not started here uses " + held.get() + "; nothing was deleted");
+                    "a node that scripts/cluster did not start is using " + held.get() + "; nothing was deleted");
         }
         for (Path path : paths) {
             delete(path);

@@ -70,7 +70,7 @@ final class ClusterMainTest {
 
             String ports = client.getLocalPort() + " " + peer.getLocalPort();
             assertEquals(
-                    failure("already taken by another process: port " + ports + " of 127.0.0.1"), run("start", "1"));
+                    failure("already in use by another process: port " + ports + " of 127.0.0.1"), run("start", "1"));
         }
         assertFalse(Files.exists(data));
     }
@@ -79,7 +79,7 @@ final class ClusterMainTest {
     void startDoesNotResizeACluster() throws Exception {
         recordTwoNodes();
 
-        assertEquals(failure(data + " holds a cluster of 2; scripts/cluster wipe deletes it"), run("start", "3"));
+        assertEquals(failure(data + " holds a cluster of 2 node(s); delete it with scripts/cluster wipe"), run("start", "3"));
     }
 
     @Test
@@ -91,7 +91,7 @@ final class ClusterMainTest {
     @ValueSource(strings = {"kill", "pause", "resume", "restart"})
     void nodeCommandsNeedAClusterAndOneOfItsIds(String command) throws Exception {
         assertEquals(
-                failure("there is no cluster in " + data + "; scripts/cluster start makes one"), run(command, "1"));
+                failure("there is no cluster in " + data + "; create one with scripts/cluster start"), run(command, "1"));
 
         recordTwoNodes();
         assertEquals(usageError("ID=3: must be a whole number from 1 to 2"), run(command, "3"));
@@ -104,7 +104,7 @@ final class ClusterMainTest {
         String down = " down pid=- role=- term=- commit_index=- leader=-\n";
         assertEquals(new Outcome(0, "1" + down + "2" + down, ""), run("status"));
         assertEquals(new Outcome(0, "0\n", ""), run("count-running"));
-        assertEquals(failure("node 2 does not run"), run("pause", "2"));
+        assertEquals(failure("node 2 is not running"), run("pause", "2"));
     }
 
     @ParameterizedTest
@@ -128,7 +128,7 @@ final class ClusterMainTest {
             assertTrue(lock.lock().isValid());
 
             assertEquals(
-                    failure("a node that was not started here uses " + used + "; nothing was deleted"),
+                    failure("a node that scripts/cluster did not start is using " + used + "; nothing was deleted"),
                     run("wipe", "--yes"));
         }
         assertEquals(new Outcome(0, "", ""), run("wipe", "--yes"));
@@ -156,7 +156,7 @@ final class ClusterMainTest {
     }
 
     private static Outcome usageError(String message) {
-        return new Outcome(2, "", "cluster: " + message + "; scripts/cluster help says more\n");
+        return new Outcome(2, "", "cluster: " + message + "; see scripts/cluster help\n");
     }
 
     private Outcome run(String... args) throws InterruptedException {
