@@ -51,8 +51,9 @@ public final class ClockWatch {
         wasContradicted = clock.isContradicted();
         hasHandedOver = false;
         if (wasContradicted) {
-            news.onTrouble("clock=wrong " + clocks() + " reason=\"other members' clocks speak against it: as a leader,"
-                    + " this one stamps entries by theirs, and hands over once; set this machine's clock\"");
+            news.onTrouble("clock=wrong " + clocks() + " reason=\"other members' clocks disagree: as leader, this"
+                    + " member uses their time for timestamps and transfers leadership once; correct this machine's"
+                    + " clock\"");
         } else {
             news.onRelief("clock=right " + clocks());
         }
@@ -63,15 +64,15 @@ public final class ClockWatch {
         if (clock.unconfirmedLeaps() != saidLeaps) {
             saidLeaps = clock.unconfirmedLeaps();
             hasSaidUnconfirmed = true;
-            news.onTrouble("clock=unconfirmed " + clocks() + " reason=\"it has leapt by "
+            news.onTrouble("clock=unconfirmed " + clocks() + " reason=\"the clock jumped by "
                     + clock.unconfirmedLeapMs() / 1_000
-                    + " s, and there are fewer than two other members' clocks to compare: entries are stamped by it\"");
+                    + " s, and fewer than two other members' clocks are available to compare: timestamps use it\"");
         } else if (!clock.isUnconfirmed()) {
             hasSaidUnconfirmed = false;
         } else if (!hasSaidUnconfirmed && clock.canCompare() && replica.isLeader()) {
             hasSaidUnconfirmed = true;
-            news.onTrouble("clock=unconfirmed " + clocks() + " reason=\"no two other members' clocks can tell whether"
-                    + " this leader's is right: entries are stamped by it\"");
+            news.onTrouble("clock=unconfirmed " + clocks() + " reason=\"the leader's clock cannot be checked against"
+                    + " two other members' clocks: timestamps use it\"");
         }
     }
 
@@ -82,8 +83,8 @@ public final class ClockWatch {
             isLogAhead = isAhead;
             if (isAhead) {
                 news.onTrouble("log=ahead last-timestamp=" + text(lastMs) + " time=" + text(clock.stampMs())
-                        + " reason=\"a leader's clock was wrong, or this one's is: all entries until then get that same"
-                        + " timestamp\"");
+                        + " reason=\"a leader's clock was wrong, or this machine's is: until that time, all entries"
+                        + " get that timestamp\"");
             }
         }
     }

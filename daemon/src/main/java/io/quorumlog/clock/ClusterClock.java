@@ -373,6 +373,6 @@ public final class ClusterClock {
                 return peer;
             }
         }
-        throw new IllegalArgumentException("member " + member + " is no peer");
+        throw new IllegalArgumentException("member " + member + " is not a peer");
     }
 }

@@ -1,15 +1,18 @@
 package io.quorumlog.log;
 
-/** The state of the disk that holds the log. No method blocks: the values are up to a second old. */
+/** The state of the disk that holds the log. No method blocks, so values may be up to one second old. */
 public interface DiskSpace {
-    /** Size of the file system. */
+    /** Total size of the file system. */
     long totalBytes();
 
     long freeBytes();
 
-    /** Whether files are being deleted. Ask this first: once it is false, {@link #freeBytes()} includes their space. */
+    /**
+     * Whether files are being deleted. Call this first: once it returns false, {@link #freeBytes()} includes the freed
+     * space.
+     */
     boolean isDeleting();
 
-    /** Whether the disk is full, and the log uses the space that was held back for that case. */
+    /** Whether the disk is full and the log is using the space reserved for that case. */
     boolean isUsingReserve();
 }

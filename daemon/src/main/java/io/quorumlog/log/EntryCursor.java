@@ -3,24 +3,22 @@ package io.quorumlog.log;
 import io.quorumlog.log.format.RecordStream;
 
 /**
- * One reader's place in the log: the index that it reads next, and the position of the entry before. With that position
- * the log goes on without a search. Mutable, owned by its reader.
+ * A reader's position in the log: the next index to read and the position of the preceding entry, which lets sequential
+ * reads avoid a search. Mutable and owned by a single reader.
  */
 public final class EntryCursor {
     private long index;
-    /**
-     * Position of the entry before {@link #index}; {@link RecordStream#NONE} if the next entry must be searched for.
-     */
+    /** Position of the entry before {@link #index}, or {@link RecordStream#NONE} if a search is needed. */
     private long position = RecordStream.NONE;
-    /** The index's generation when the position was found. Any superseding makes the position invalid. */
+    /** The {@link EntryIndex} generation in which the position was found. Truncation invalidates the position. */
     private long generation;
 
-    /** Starts before the entry at {@code index}. */
+    /** Creates a cursor that reads {@code index} next. */
     public EntryCursor(final long index) {
         this.index = index;
     }
 
-    /** Moves before the entry at {@code index}. */
+    /** Moves the cursor so that it reads {@code index} next. */
     public void seek(final long index) {
         if (index != this.index) {
             this.index = index;
@@ -28,24 +26,23 @@ public final class EntryCursor {
         }
     }
 
-    /** Moves to the place of another cursor. */
     void seek(final EntryCursor other) {
         index = other.index;
         position = other.position;
         generation = other.generation;
     }
 
-    /** Index of the entry that is read next. */
+    /** Index of the next entry to read. */
     public long index() {
         return index;
     }
 
-    /** Position of the entry before {@link #index()}; {@link RecordStream#NONE} if it is not known. */
+    /** Position of the entry before {@link #index()}, or {@link RecordStream#NONE} if unknown. */
     long position(final long currentGeneration) {
         return generation == currentGeneration ? position : RecordStream.NONE;
     }
 
-    /** Moves behind the entry at {@link #index()}, which was found at {@code entryPosition} in this generation. */
+    /** Moves past the entry at {@link #index()}, which was found at {@code entryPosition} in the given generation. */
     void advance(final long currentGeneration, final long entryPosition) {
         generation = currentGeneration;
         position = entryPosition;

@@ -14,36 +14,31 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds the position of an entry by its index, with memory that does not grow with the log. Owned by the log, one
- * thread.
+ * Maps an entry's index to its position, using memory that does not grow with the number of entries. Owned by the log;
+ * single-threaded.
  *
- * <p>Each file has a sparse table of {@link SparseIndex slots}. A slot is added at least each {@link #SLOT_SPACING_BYTES} of
- * records, and always where an entry supersedes earlier ones, whose slots are dropped. So a walk from the last slot at
- * or below an index reaches that index without a gap, and meets no superseded entry on the way. The newest file's table
- * is in memory. A closed file's table is searched in place, in the {@code FILE_INDEX} record at the file's end, so the
- * file needs only two longs of memory. The table stays in memory only if that record is not usable.
+ * <p>Each file has a {@link SparseIndex}. A slot is added at least every {@link #SLOT_SPACING_BYTES} of records, and
+ * always for an entry that truncates the log; the slots of the truncated entries are dropped. A scan from the last slot
+ * at or below an index therefore reaches that index without meeting a gap or a superseded entry. The newest file's
+ * table is in memory. A closed file's table is searched in place, in the {@code FILE_INDEX} record at the end of the
+ * file, so the file costs only two longs of memory. Its table stays in memory only if that record is unusable.
  *
- * <p>A superseding entry may reach back into closed files. Their tables stay as they are, but their ranges are cut:
- * file f has the entries from {@code firstIndexes[f]} to just before {@code firstIndexes[f + 1]}.
+ * <p>Truncation may reach back into closed files. Their tables do not change, but their ranges shrink: file f holds the
+ * entries from {@code firstIndexes[f]} up to, but excluding, {@code firstIndexes[f + 1]}.
  *
- * <p>The record behind a live entry may be a superseded entry with the index that a reader wants next. Index and term
- * together identify an entry (log matching). So a reader that goes from entry to entry compares both, and searches if
- * they differ.
+ * <p>The record after a live entry may be a superseded entry with the very index that a reader wants next. Index and
+ * term together identify an entry (log matching), so a sequential reader compares both and falls back to a search on a
+ * mismatch.
  */
 public final class EntryIndex {
-    /**
-     * Bytes of records between two slots. A search walks over no more than that, and a table takes 0.3 % of its file.
-     */
+    /** Bytes of records between two slots. This bounds the scan of a lookup; a table takes 0.3% of its file. */
     static final int SLOT_SPACING_BYTES = 4 * 1024;
 
     private int oldestFile;
     private int files;
-    /**
-     * Index of each file's first live entry; never falls from file to file. A file without live entries has the next
-     * file's value.
-     */
+    /** Index of each file's first live entry, non-decreasing. A file without live entries has the next file's value. */
     private long[] firstIndexes = new long[16];
-    /** Position of each file's usable {@code FILE_INDEX}; {@link RecordStream#NONE} while there is none. */
+    /** Position of each file's {@code FILE_INDEX}, or {@link RecordStream#NONE} if it has no usable one. */
     private long[] indexPositions = new long[16];
 
     private SparseIndex newest = new SparseIndex();
@@ -55,12 +50,12 @@ public final class EntryIndex {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final FileIndexRecord fileIndex = new FileIndexRecord();
 
-    /** @param terms the live entries' terms, kept by the caller */
+    /** @param terms the terms of the live entries, maintained by the caller */
     EntryIndex(final TermIndex terms) {
         this.terms = terms;
     }
 
-    /** Makes an index without files one that begins behind an entry. */
+    /** Resets this index to no files, with the log starting after {@code baseIndex}. */
     void beginBehind(final long baseIndex) {
         files = 0;
         newest.clear();
@@ -69,7 +64,7 @@ public final class EntryIndex {
         generation++;
     }
 
-    /** Forgets the files before this one, which is not the newest, or has no entries before it. */
+    /** Drops the files before {@code file}, which either is not the newest file or has no entries before it. */
     void dropBefore(final int file) {
         final int dropped = file - oldestFile;
         for (int i = oldestFile; i < file; i++) {
@@ -82,7 +77,7 @@ public final class EntryIndex {
         generation++;
     }
 
-    /** Begins a file behind the newest one; its number is the next one, unless it is the log's first. */
+    /** Adds a new newest file. File numbers must be consecutive, except that the first file may have any number. */
     void beginFile(final int file) {
         assert files == 0 || file == oldestFile + files;
         if (files == firstIndexes.length) {
@@ -101,10 +96,10 @@ public final class EntryIndex {
     }
 
     /**
-     * Adds all entries of the newest file, which is closed, from its {@code FILE_INDEX} record. They supersede the
-     * entries from {@code firstIndex} on in older files.
+     * Adds all entries of the newest file, which is closed, from its {@code FILE_INDEX} record. Entries of older files
+     * are truncated from {@code firstIndex} on.
      *
-     * @param firstIndex at most one above the last index
+     * @param firstIndex at most the last index plus one
      */
     void appendIndexed(final long firstIndex, final long fileLastIndex, final long indexPosition) {
         if (firstIndex <= lastIndex) {
@@ -114,19 +109,19 @@ public final class EntryIndex {
         indexWritten(indexPosition);
     }
 
-    /** Notes the position of the {@code FILE_INDEX} record that ends the newest file. */
+    /** Records the position of the {@code FILE_INDEX} that closes the newest file. */
     public void indexWritten(final long position) {
         indexPositions[files - 1] = position;
     }
 
-    /** Adds an entry of the newest file. One at or below the last index supersedes all entries from that index on. */
+    /** Adds an entry to the newest file. An index at or below the last index truncates the log from that index on. */
     void append(final long index, final long position) {
-        final boolean supersedes = index <= lastIndex;
-        if (supersedes) {
+        final boolean truncates = index <= lastIndex;
+        if (truncates) {
             supersedeFrom(index);
         }
         final long offset = RecordStream.offset(position);
-        if (supersedes || newest.size() == 0 || offset - newest.offset(newest.size() - 1) >= SLOT_SPACING_BYTES) {
+        if (truncates || newest.size() == 0 || offset - newest.offset(newest.size() - 1) >= SLOT_SPACING_BYTES) {
             newest.add(index, offset);
         }
         lastIndex = index;
@@ -148,17 +143,17 @@ public final class EntryIndex {
         return oldestFile + files - 1;
     }
 
-    /** Whether no file has been begun. */
+    /** Whether there are no files. */
     public boolean isEmpty() {
         return files == 0;
     }
 
-    /** Index of a file's first live entry; the next file's if it has none. */
+    /** Index of the file's first live entry, or the next file's first index if it has none. */
     public long firstIndex(final int file) {
         return firstIndexes[file - oldestFile];
     }
 
-    /** Index of the newest file's first live entry; one above the last index if it has none. */
+    /** Index of the newest file's first live entry, or the last index plus one if it has none. */
     public long newestFirstIndex() {
         return firstIndexes[files - 1];
     }
@@ -167,16 +162,16 @@ public final class EntryIndex {
         return newest;
     }
 
-    /** Rises with each superseding, which makes all positions found before invalid. */
+    /** Increases with every truncation, which invalidates all previously found positions. */
     long generation() {
         return generation;
     }
 
     /**
-     * Position of the record of an entry.
+     * Returns the position of an entry's record.
      *
-     * @param index that of the first entry to that of the last
-     * @throws DamagedLogException if the index or a record on the way to the entry is not what was written
+     * @param index between the first and the last index, inclusive
+     * @throws DamagedLogException if the file index or a record scanned on the way to the entry is damaged
      */
     long find(final RecordStream stream, final long index) {
         final int file = fileOf(index);
@@ -193,7 +188,7 @@ public final class EntryIndex {
             stream.wrap(indexPositions[file - oldestFile], view);
             fileIndex.wrap(view);
             if (!fileIndex.isWellFormed()) {
-                throw damaged(stream, indexPositions[file - oldestFile], index, "the file's index is none");
+                throw damaged(stream, indexPositions[file - oldestFile], index, "the file index is malformed");
             }
             final int slot = fileIndex.floorSlot(index);
             if (slot >= 0) {
@@ -202,7 +197,7 @@ public final class EntryIndex {
             }
         }
         if (slotIndex == 0) {
-            throw damaged(stream, RecordStream.position(file, 0), index, "the file's index does not have it");
+            throw damaged(stream, RecordStream.position(file, 0), index, "it is not in the file index");
         }
         return walk(stream, RecordStream.position(file, offset), slotIndex, index);
     }
@@ -210,9 +205,9 @@ public final class EntryIndex {
     private long walk(final RecordStream stream, final long from, final long fromIndex, final long index) {
         stream.wrapHeader(from, view);
         if (!isEntry(view) || view.getLong(LogRecord.INDEX_OFFSET, LITTLE_ENDIAN) != fromIndex) {
-            throw damaged(stream, from, index, "the file's index leads to no entry " + fromIndex);
+            throw damaged(stream, from, index, "the file index does not point to entry " + fromIndex);
         }
-        // The position comes from the disk, so the term must fit, too.
+        // The position was read from disk, so verify the term as well.
         final long term = view.getLong(LogRecord.TERM_OFFSET, LITTLE_ENDIAN);
         if (term != terms.termAt(fromIndex)) {
             throw damaged(stream, from, index, "the term of entry " + fromIndex + " is " + term);
@@ -222,16 +217,16 @@ public final class EntryIndex {
             final long before = position;
             position = next(stream, position, at + 1);
             if (position == RecordStream.NONE) {
-                throw damaged(stream, before, index, "it does not stand behind entry " + at);
+                throw damaged(stream, before, index, "it does not follow entry " + at);
             }
         }
         return position;
     }
 
     /**
-     * Position of the entry {@code index}, if it is the next entry behind a position in the same file. The node's own
-     * records between the two are passed over. {@link RecordStream#NONE} if the next entry is another one, perhaps a
-     * superseded one of the same index, or if the file ends.
+     * Returns the position of entry {@code index} if it is the next entry after {@code position} in the same file,
+     * skipping metadata records. Returns {@link RecordStream#NONE} if the file ends or a different entry follows, which
+     * may be a superseded entry with the same index.
      */
     long next(final RecordStream stream, final long position, final long index) {
         stream.wrapHeader(position, view);
@@ -248,7 +243,7 @@ public final class EntryIndex {
         return RecordStream.NONE;
     }
 
-    /** The last file whose range begins at or below the index, so files without live entries are passed over. */
+    /** Returns the last file whose range starts at or below the index, which skips files without live entries. */
     private int fileOf(final long index) {
         if (firstIndexes[files - 1] <= index) {
             return oldestFile + files - 1;

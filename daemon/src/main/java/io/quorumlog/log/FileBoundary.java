@@ -6,19 +6,19 @@ import io.quorumlog.state.SnapshotWriter;
 import io.quorumlog.state.StateMachine;
 
 /**
- * The place at which the newest file begins, and what the log before it adds up to once all of that is committed: the
- * content of the file's {@code FILE_STATE}. One thread.
+ * The boundary at which the newest file starts, and a snapshot of the state once all entries before it are committed.
+ * Together they form the file's {@code FILE_STATE}. Single-threaded.
  */
 public final class FileBoundary {
     private enum Stage {
-        /** Not all entries before the file are committed. */
+        /** Some entries before the file are not committed yet. */
         OPEN,
-        /** They are, and the record is to be written. */
+        /** All entries before the file are committed, and the record still has to be written. */
         DUE,
         WRITTEN,
         /**
-         * The file can't be a log's first one: its format has no such record, or entries from before its begin were
-         * superseded in it.
+         * The file can never be the first file of a log: its format has no {@code FILE_STATE}, or it contains an entry
+         * that truncated the log before the boundary.
          */
         NEVER
     }
@@ -31,9 +31,9 @@ public final class FileBoundary {
     private long timestampMs;
 
     /**
-     * A file begins behind this entry.
+     * Starts a new file after the given entry.
      *
-     * @param format the file's; those of the first one have no {@code FILE_STATE}
+     * @param format the file's format; format 1 has no {@code FILE_STATE}
      */
     void begin(final int format, final long lastIndex, final long lastTerm, final long lastTimestampMs) {
         stage = format == Level.FIRST ? Stage.NEVER : Stage.OPEN;
@@ -42,19 +42,19 @@ public final class FileBoundary {
         timestampMs = lastTimestampMs;
     }
 
-    /** The entries from an index on are superseded. */
+    /** Called when the log is truncated from the given index on. */
     void supersededFrom(final long from) {
         if (from <= index) {
             stage = Stage.NEVER;
         }
     }
 
-    /** Whether a commit index reaches the boundary for the first time. */
+    /** Whether this commit index is the first to reach the boundary. */
     boolean isReachedBy(final long commitIndex) {
         return stage == Stage.OPEN && commitIndex >= index;
     }
 
-    /** Takes the snapshot. The state machine has committed exactly the entries up to the boundary. */
+    /** Takes the snapshot. The state machine must have committed exactly the entries up to the boundary. */
     void reached(final long lastClientIndex, final StateMachine machine) {
         stage = Stage.DUE;
         snapshot.begin(lastClientIndex);
@@ -65,17 +65,17 @@ public final class FileBoundary {
         return stage == Stage.DUE;
     }
 
-    /** Whether the file can never be the first one of a log. */
+    /** Whether the file can never be the first file of a log. */
     boolean isUnusable() {
         return stage == Stage.NEVER;
     }
 
-    /** The record is written, or can't be any more. */
+    /** Called when the record has been written, or can no longer be written. */
     void written() {
         stage = Stage.WRITTEN;
     }
 
-    /** Whether a record is of this boundary. */
+    /** Whether the record belongs to this boundary. */
     public boolean isOf(final FileStateRecord record) {
         return stage != Stage.NEVER
                 && record.index() == index

@@ -1,15 +1,15 @@
 package io.quorumlog.log;
 
 /**
- * The position before which the stream is known to have been flushed. Flushes are reported by record number. A ring of
- * samples (a record's number, and where the record ends) turns numbers into positions, without a long for each record
- * in flight. The ring may leave out samples, so the position may lag behind what was flushed, but it is never ahead of
- * it. No allocation; one thread.
+ * Tracks the position before which the stream is known to be flushed. Flushes are reported by record sequence number. A
+ * ring of samples (sequence number and end position) maps those to positions without storing a long per in-flight
+ * record. Because the ring only holds samples, the position may lag behind the real flush position, but is never ahead
+ * of it. Allocation-free and single-threaded.
  */
 final class FlushEvidence {
     /** Bytes between two samples. The position may lag by this much, unless a flush covers everything. */
     private static final int SAMPLE_SPACING_BYTES = 4 * 1024;
-    /** Most samples in flight; a power of two. While the ring is full, no samples are added. */
+    /** Maximum number of samples in flight; a power of two. No samples are added while the ring is full. */
     private static final int CAPACITY = 1024;
 
     private final long[] seqs = new long[CAPACITY];
@@ -23,7 +23,7 @@ final class FlushEvidence {
     private long flushedSeq;
     private long flushedBefore;
 
-    /** @param recoveredEnd where the records end that recovery read; all of them are flushed */
+    /** @param recoveredEnd end position of the recovered records, all of which are flushed */
     FlushEvidence(final long lastSeq, final long recoveredEnd) {
         this.lastSeq = lastSeq;
         flushedSeq = lastSeq;
@@ -32,7 +32,7 @@ final class FlushEvidence {
         flushedBefore = recoveredEnd;
     }
 
-    /** A record was appended; {@code end} is the position right behind it. */
+    /** @param end the position immediately after the appended record */
     void onAppended(final long seq, final long end) {
         lastSeq = seq;
         lastEnd = end;
@@ -44,7 +44,7 @@ final class FlushEvidence {
         }
     }
 
-    /** All records up to this number are on disk. */
+    /** Called when all records up to this sequence number are on disk. */
     void onFlushed(final long seq) {
         flushedSeq = Math.max(flushedSeq, seq);
         while (head < tail && seqs[(int) head & CAPACITY - 1] <= flushedSeq) {
@@ -55,7 +55,7 @@ final class FlushEvidence {
         }
     }
 
-    /** Everything before this position has survived a flush; 0 where nothing is known. Monotone. */
+    /** The position before which everything is flushed, or 0 if unknown. Never decreases. */
     long flushedBefore() {
         return flushedBefore;
     }

@@ -2,9 +2,7 @@ package io.quorumlog.log;
 
 import java.util.Arrays;
 
-/**
- * What a log knows of each of its files, to decide which of them may go. One thread; allocates per file.
- */
+/** Per-file metadata, used to decide which log files can be deleted. Single-threaded; allocates only per file. */
 public final class LogFiles {
     private int oldest;
     private int count;
@@ -13,10 +11,10 @@ public final class LogFiles {
     private int[] stateOffsets = new int[16];
 
     /**
-     * Begins a file behind the newest one.
+     * Adds a new newest file.
      *
-     * @param bytesBefore where the content of the file before ends
-     * @param timestampBefore timestamp of the last entry before
+     * @param bytesBefore end offset of the previous file's content
+     * @param timestampBefore timestamp of the last entry before the new file
      */
     void begin(final int file, final long bytesBefore, final long timestampBefore) {
         if (count == bytes.length) {
@@ -35,17 +33,15 @@ public final class LogFiles {
         stateOffsets[count++] = 0;
     }
 
-    /** Forgets all files. */
     void clear() {
         count = 0;
     }
 
-    /** Notes where a file's {@code FILE_STATE} stands. */
+    /** Records the offset of a file's {@code FILE_STATE}. */
     public void state(final int file, final int offset) {
         stateOffsets[file - oldest] = offset;
     }
 
-    /** Forgets the files before this one. */
     void dropBefore(final int file) {
         final int dropped = file - oldest;
         count -= dropped;
@@ -63,17 +59,17 @@ public final class LogFiles {
         return oldest + count - 1;
     }
 
-    /** Bytes of a file that is closed. */
+    /** Size of a closed file. */
     long bytes(final int file) {
         return bytes[file - oldest];
     }
 
-    /** Timestamp of the last entry in or before a file that is closed. */
+    /** Timestamp of the last entry in or before a closed file. */
     long lastTimestampMs(final int file) {
         return lastTimestamps[file - oldest];
     }
 
-    /** Where a file's {@code FILE_STATE} stands; 0 if it has none. */
+    /** Offset of the file's {@code FILE_STATE}, or 0 if it has none. */
     int stateOffset(final int file) {
         return stateOffsets[file - oldest];
     }

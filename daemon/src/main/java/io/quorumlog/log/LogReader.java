@@ -11,11 +11,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the entries of a {@link ReplicaLog}: copies for followers, single ones for clients. Each reader has a cursor,
- * and goes from entry to entry without a search while it is sequential. Nothing here allocates.
+ * Reads the entries of a {@link ReplicaLog}: in batches for followers, and one at a time for clients. Each reader has a
+ * cursor, so sequential reads need no search. Allocation-free.
  */
 public final class LogReader {
-    /** Readers of {@link #copyEntries} that go on without a search: one a follower, and some for repeats. */
+    /** Number of cursors cached for {@link #copyEntries}: one per follower, plus some for retransmissions. */
     private static final int COPY_CURSORS = 8;
 
     private final RecordStream stream;
@@ -40,14 +40,14 @@ public final class LogReader {
     }
 
     /**
-     * Copies whole records, one after another, from an index on: as many as fit {@code maxBytes}, and always the first
-     * one. Their checksums are checked, except where that was just done for another follower ({@link NewestEntries}).
+     * Copies consecutive whole records starting at {@code firstIndex}: as many as fit in {@code maxBytes}, but at least
+     * one. Verifies their checksums, unless that was just done for another follower ({@link NewestEntries}).
      *
-     * @param lastIndex at least {@code firstIndex}; no entry behind it is copied
+     * @param lastIndex the last entry that may be copied; at least {@code firstIndex}
      * @param maxBytes at least 1
-     * @param target has room for {@code maxBytes}, and for the first record, from {@code offset} on
-     * @return index of the last entry copied; {@code firstIndex - 1} if there was none
-     * @throws DamagedLogException if an entry is not what was written
+     * @param target must have room at {@code offset} for {@code maxBytes}, and for the first record
+     * @return index of the last entry copied, or {@code firstIndex - 1} if none was copied
+     * @throws DamagedLogException if an entry is damaged
      */
     public long copyEntries(
             final long firstIndex,
@@ -86,11 +86,12 @@ public final class LogReader {
     }
 
     /**
-     * Copies the {@code FILE_STATE} of the log's first file: what a member gets whose log ends before that file.
+     * Copies the {@code FILE_STATE} of the log's first file. This is the snapshot sent to a member whose log ends
+     * before that file.
      *
-     * @param target has room for {@link FileStateRecord#MAX_LENGTH} bytes from {@code offset} on
-     * @return its length
-     * @throws DamagedLogException if it is not what was written
+     * @param target must have room at {@code offset} for {@link FileStateRecord#MAX_LENGTH} bytes
+     * @return the length of the record
+     * @throws DamagedLogException if the record is damaged
      */
     public int copyBegin(final MutableDirectBuffer target, final int offset) {
         final int file = entries.oldestFile();
@@ -99,27 +100,27 @@ public final class LogReader {
         final int length = record.capacity();
         record.getBytes(0, target, offset, length);
         if (!view.wrap(target, offset, length).isIntact(crc) || view.kind() != RecordKind.FILE_STATE) {
-            throw EntryIndex.damaged(stream, position, state.baseIndex() + 1, "what was before it can't be read");
+            throw EntryIndex.damaged(stream, position, state.baseIndex() + 1, "the snapshot that precedes it is damaged");
         }
         return length;
     }
 
     /**
-     * Length of an entry's record in bytes, header included.
+     * Returns the length of an entry's record in bytes, including the header.
      *
-     * @throws DamagedLogException if it can't be found
+     * @throws DamagedLogException if the entry cannot be found
      */
     public int recordLength(final long index) {
         stream.wrapHeader(locate(copyCursor(index)), record);
         return record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Bytes that the last {@link #copyEntries} copied. */
+    /** Number of bytes copied by the last call to {@link #copyEntries}. */
     public int copiedBytes() {
         return copiedBytes;
     }
 
-    /** The cursor that stands at this index; if there is none, the one that was begun longest ago, moved there. */
+    /** Returns the cursor at this index. If there is none, reuses the least recently assigned cursor. */
     private EntryCursor copyCursor(final long index) {
         for (int i = 0; i < COPY_CURSORS; i++) {
             if (copyCursors[i].index() == index) {
@@ -133,13 +134,13 @@ public final class LogReader {
     }
 
     /**
-     * Moves to the next client entry at or behind the cursor, at most {@code limitIndex}, checks its checksum and views
-     * it. The cursor is then behind that entry. If there is none, it is before the first index that may still become a
-     * client entry.
+     * Reads the next client entry between the cursor and {@code limitIndex}, verifies its checksum, wraps it in
+     * {@code view} and moves the cursor past it. If there is no such entry, the cursor stops at the first index that
+     * may still become a client entry.
      *
      * @param view valid until the next call
-     * @return false if there is none
-     * @throws DamagedLogException if an entry on the way is not what was written
+     * @return false if there is no such entry
+     * @throws DamagedLogException if a scanned entry is damaged
      */
     public boolean read(final EntryCursor cursor, final long limitIndex, final LogRecord view) {
         final long limit = Math.min(limitIndex, state.lastIndex());
@@ -159,8 +160,8 @@ public final class LogReader {
     }
 
     /**
-     * Like {@link #read}, but looks at the header only, for counting. The view's lengths are right; its payload has not
-     * been checked.
+     * Like {@link #read}, but inspects only the header, for counting. The view's lengths are valid, but its payload is
+     * not verified.
      */
     public boolean skip(final EntryCursor cursor, final long limitIndex, final LogRecord view) {
         final long limit = Math.min(limitIndex, state.lastIndex());
@@ -182,9 +183,9 @@ public final class LogReader {
     }
 
     /**
-     * Timestamp of an entry of any kind.
+     * Returns the timestamp of an entry of any kind.
      *
-     * @throws DamagedLogException if the entry is not what was written
+     * @throws DamagedLogException if the entry is damaged
      */
     public long timestampMs(final long index) {
         final long position = entries.find(stream, index);
@@ -199,7 +200,7 @@ public final class LogReader {
         return state.nonClients().firstAtLeast(index) == index;
     }
 
-    /** Position of the entry at the cursor's index: right behind the entry before, or found by a search. */
+    /** Returns the position of the cursor's entry, searching only if it does not directly follow the previous entry. */
     private long locate(final EntryCursor cursor) {
         final long index = cursor.index();
         final long before = cursor.position(entries.generation());

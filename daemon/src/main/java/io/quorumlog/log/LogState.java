@@ -23,26 +23,24 @@ public final class LogState {
     private final LogFiles files = new LogFiles();
     private final FileBoundary boundary = new FileBoundary();
     private final StateMachine machine = new StateMachine();
-    /** Index of the last client entry at or before the {@linkplain #baseIndex() base}; 0 if there is none. */
+    /** Index of the last client entry at or before the {@linkplain #baseIndex() base}, or 0 if there is none. */
     private long clientBeforeBase;
 
     private long term;
     private int votedFor;
-    /** True until a hard state says otherwise: a log without one was never up to date. */
+    /** True until a hard state clears it: a log without a hard state has never been up to date. */
     private boolean blank = true;
-    /**
-     * Whether entries were cut off that this member may have acknowledged. Only a blank member can have lost entries.
-     */
+    /** Whether entries that this member may have acknowledged were lost. Implies {@link #blank}. */
     private boolean lostEntries;
-    /** Whether the data directory was found to be an older copy. Only a blank member can have one. */
+    /** Whether the data directory was detected to be a stale copy. Implies {@link #blank}. */
     private boolean copy;
 
     private long commitIndex;
     private long lastTimestampMs;
-    /** Timestamp of the first client entry in the newest file; {@link Long#MAX_VALUE} if it has none. */
+    /** Timestamp of the first client entry in the newest file, or {@link Long#MAX_VALUE} if it has none. */
     private long firstClientTimestampInFile = Long.MAX_VALUE;
 
-    /** Applies an entry. One at or below the last index supersedes all entries from that index on. */
+    /** Applies an entry. An index at or below the last index truncates the log from that index on. */
     public void entry(
             final byte kind,
             final long index,
@@ -74,9 +72,9 @@ public final class LogState {
     }
 
     /**
-     * Applies all entries of the newest file, which is closed, from its index. The state is then the same as if each
-     * entry had been applied, except for two things: the last entry's timestamp comes with the next file's header, and
-     * the cluster with {@link #founded}.
+     * Applies all entries of the newest file, which is closed, from its file index. The result is the same as applying
+     * each entry, with two exceptions: the last entry's timestamp comes from the next file's header, and the cluster
+     * identity from {@link #restoreCluster}.
      */
     public void closedFile(final FileIndexRecord index, final long indexPosition) {
         supersedeFrom(index.firstIndex());
@@ -89,12 +87,12 @@ public final class LogState {
         }
     }
 
-    /** Sets the cluster's identity where the entry that founded it is committed, but was not read. */
+    /** Sets the cluster identity when the bootstrap entry is committed but was not read. */
     public void founded(final ClusterIdentity identity) {
         machine.cluster().restore(identity);
     }
 
-    /** Applies what a file's header tells of the state before it. */
+    /** Applies the state recorded in a file header. */
     public void fileHeader(final long fileTerm, final int fileVotedFor, final long prevTimestampMs, final int format) {
         term = fileTerm;
         votedFor = fileVotedFor;
@@ -103,10 +101,10 @@ public final class LogState {
     }
 
     /**
-     * Begins a file behind the last entry.
+     * Starts a new file after the last entry.
      *
-     * @param format the file's
-     * @param bytesBefore where the content of the file before ends
+     * @param format the new file's format
+     * @param bytesBefore end offset of the previous file's content
      */
     public void beginFile(final int file, final int format, final long bytesBefore) {
         entries.beginFile(file);
@@ -117,8 +115,8 @@ public final class LogState {
     }
 
     /**
-     * Makes this the state of a log that begins behind an entry. Of what it held before, only the hard state stays, and
-     * the cluster if its founding is committed.
+     * Resets the state to that of a log that starts after the given entry. Keeps only the hard state, and the cluster
+     * identity if it is committed.
      */
     public void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
         machine.truncateFrom(commitIndex + 1);
@@ -131,7 +129,7 @@ public final class LogState {
         clientBeforeBase = 0;
     }
 
-    /** Applies the {@code FILE_STATE} of the newest file: all entries before that file are committed. */
+    /** Applies the newest file's {@code FILE_STATE}, which implies that all entries before that file are committed. */
     public void fileState(final FileStateRecord record, final int offset) {
         commit(record.index());
         boundary.written();
@@ -142,7 +140,7 @@ public final class LogState {
         }
     }
 
-    /** Forgets the files before this one. The log then begins with this file's first entry. */
+    /** Drops the files before {@code file}. The log then starts with that file's first entry. */
     void dropBefore(final int file) {
         final long baseIndex = entries.firstIndex(file) - 1;
         clientBeforeBase = lastClientIndexAtMost(baseIndex);
@@ -153,9 +151,9 @@ public final class LogState {
     }
 
     /**
-     * Forgets the files whose entries are all trimmed, up to one that says what was before it.
+     * Drops the fully trimmed files, up to a file that has a {@code FILE_STATE} and can thus be the first.
      *
-     * @return how many
+     * @return the number of files dropped
      */
     public int dropTrimmed() {
         if (entries.isEmpty()) {
@@ -174,7 +172,7 @@ public final class LogState {
         return kept - oldest;
     }
 
-    /** A member that stops being blank has its lost entries back. */
+    /** Applies a hard state. A member that is no longer blank has recovered its lost entries. */
     public void hardState(final long newTerm, final int newVotedFor, final boolean isBlank) {
         term = newTerm;
         votedFor = newVotedFor;
@@ -184,15 +182,15 @@ public final class LogState {
     }
 
     /**
-     * Notes that entries behind the last one are lost. This member may have acknowledged them, so it is blank, as if
-     * its disk had been wiped.
+     * Records that entries after the last one were lost. This member may have acknowledged them, so it becomes blank,
+     * as if its disk had been wiped.
      */
     public void loseEntries() {
         blank = true;
         lostEntries = true;
     }
 
-    /** Notes that the data directory is an older copy: what the member has promised since does not stand in it. */
+    /** Records that the data directory is a stale copy, which lacks the member's later votes and acknowledgements. */
     public void becomeCopy() {
         blank = true;
         copy = true;
@@ -227,12 +225,10 @@ public final class LogState {
         return nonClients;
     }
 
-    /** What is known of each file. */
     public LogFiles files() {
         return files;
     }
 
-    /** Where the newest file begins. */
     public FileBoundary boundary() {
         return boundary;
     }
@@ -245,18 +241,18 @@ public final class LogState {
         return machine.trimPoint();
     }
 
-    /** Index of the entry before the first one that is there; 0 if the log has all. */
+    /** Index of the entry before the first stored entry, or 0 if the log is complete. */
     public long baseIndex() {
         return terms.baseIndex();
     }
 
-    /** Index of the last client entry at or before an index, gone or not; 0 if there is none. */
+    /** Index of the last client entry at or before {@code index}, even if it was deleted, or 0 if there is none. */
     long lastClientIndexAtMost(final long index) {
         final long last = nonClients.lastAbsentAtMost(index);
         return last > baseIndex() ? last : clientBeforeBase;
     }
 
-    /** The first index at or after this one that holds a client entry, or may come to hold one. */
+    /** The first index at or after {@code index} that holds a client entry, or may hold one later. */
     long nextClientIndex(final long index) {
         long next = index;
         for (int i = nonClients.countBelow(index); i < nonClients.size() && nonClients.get(i) == next; i++) {
@@ -285,7 +281,7 @@ public final class LogState {
         return votedFor;
     }
 
-    /** Whether the log began empty, or lost entries, and no leader has brought it up to date since. */
+    /** Whether the log started empty or lost entries, and no leader has brought it up to date since. */
     public boolean isBlank() {
         return blank;
     }
@@ -295,22 +291,22 @@ public final class LogState {
         return lostEntries;
     }
 
-    /** Whether the data directory was found to be an older copy, and no leader has brought the member up to date since. */
+    /** Whether the data directory is a stale copy, and no leader has brought the member up to date since. */
     public boolean isCopy() {
         return copy;
     }
 
-    /** A watermark: entries up to this index are committed, perhaps more. At most the last index. */
+    /** The commit watermark, a lower bound on the commit index. Never exceeds the last index. */
     public long commitIndex() {
         return commitIndex;
     }
 
-    /** Timestamp of the last entry; 0 if there is none. */
+    /** Timestamp of the last entry, or 0 if there is none. */
     long lastTimestampMs() {
         return lastTimestampMs;
     }
 
-    /** The identity in the newest {@code CLUSTER} entry, committed or not; null if there is none. */
+    /** The identity in the newest {@code CLUSTER} entry, committed or not, or null if there is none. */
     public ClusterIdentity cluster() {
         return machine.cluster().latest();
     }

@@ -7,12 +7,12 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A copy of the log's newest entries, from when they were last sent. Under load a leader sends the same entries to each
- * follower in one turn. All followers but the first get them from here, in one piece, already found and checked. The
- * copy takes more memory only when a message needs it.
+ * Caches the log's newest entries as they were last sent. Under load, a leader sends the same entries to every follower
+ * in one loop iteration. All followers but the first get them from this cache in a single copy, already located and
+ * verified. The buffer grows only when a message needs it.
  */
 final class NewestEntries {
-    /** Most bytes that a message carries. Only a single larger entry exceeds this, and it is not kept. */
+    /** Maximum size of a batch. Only a single oversized entry can exceed it, and such an entry is not cached. */
     static final int MAX_BYTES = PeerLimits.MAX_BATCH_BYTES;
 
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
@@ -21,13 +21,13 @@ final class NewestEntries {
     private int length;
 
     /**
-     * Keeps the records of all entries from an index to the log's end, which have just been copied to {@code source}.
+     * Caches the records from {@code newFirstIndex} to the end of the log, which were just copied to {@code source}.
      *
-     * @param behind a cursor behind the last of these entries
+     * @param endCursor a cursor positioned after the last of these entries
      */
     void keep(
             final long newFirstIndex,
-            final EntryCursor behind,
+            final EntryCursor endCursor,
             final DirectBuffer source,
             final int offset,
             final int newLength) {
@@ -36,16 +36,16 @@ final class NewestEntries {
         }
         copy.putBytes(0, source, offset, newLength);
         firstIndex = newFirstIndex;
-        end.seek(behind);
+        end.seek(endCursor);
         length = newLength;
     }
 
     /**
-     * Copies the kept entries and moves the cursor behind them, if they begin at the cursor's index, fit
-     * {@code maxBytes}, and have not been superseded.
+     * Copies the cached entries and moves the cursor past them, provided that they start at the cursor's index, fit in
+     * {@code maxBytes} and have not been truncated.
      *
-     * @param generation the index's current generation
-     * @return number of bytes copied; 0 if the kept entries can't be used
+     * @param generation the current {@link EntryIndex} generation
+     * @return the number of bytes copied, or 0 on a cache miss
      */
     int copyTo(
             final EntryCursor cursor,

@@ -18,23 +18,21 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes the records of a {@link ReplicaLog} to its stream, and those of its own that belong between them. It knows
- * where a file ends, what stands round a roll, and when a mark is due. It changes nothing in {@link LogState} but the
- * files' ranges. Nothing here allocates.
+ * Writes the records of a {@link ReplicaLog} to its stream, and adds the metadata records between them. Decides when a
+ * file is full, writes the records that surround a roll, and tracks when a mark is due. Changes nothing in
+ * {@link LogState} except the files' ranges. Allocation-free.
  */
 final class RecordWriter {
     /**
-     * Bytes appended between two marks under load. After a crash, recovery can't always tell torn from damaged within
-     * the last bytes, up to this many.
+     * Bytes appended between two marks under load. Within up to this many bytes at the end of the log, recovery cannot
+     * always distinguish a torn write from damage.
      */
     static final int MARK_SPACING_BYTES = 64 * 1024;
 
-    /** Bytes kept free in a file for eight hard states, so that an election need not wait for the next file. */
+    /** Bytes reserved in each file for eight hard states, so that an election need not wait for the next file. */
     private static final int HARD_STATE_RESERVE = 8 * (HardStateRecord.LENGTH + 12);
 
-    /**
-     * Most bytes appended at once: the longest record that can be configured, and what a message of entries may bring.
-     */
+    /** Maximum bytes appended at once: the largest configurable record plus one replicated batch. */
     private static final int LARGEST_APPEND =
             LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES + PeerLimits.MAX_BATCH_BYTES;
 
@@ -48,18 +46,14 @@ final class RecordWriter {
     private final UnsafeBuffer ownRecord = new UnsafeBuffer(new byte[FileHeaderRecord.MAX_LENGTH]);
     private final ExpandableArrayBuffer fileIndexRecord = new ExpandableArrayBuffer();
 
-    /** Position of the stream's last record, of whatever kind. */
+    /** Position of the stream's last record of any kind. */
     private long lastPosition;
-    /** Whether the current file ends with its {@code FILE_INDEX}. Then only a new file may follow. */
+    /** Whether the current file ends with its {@code FILE_INDEX}, so that the next record needs a new file. */
     private boolean closed;
-    /**
-     * Number of runs of equal term in the current file, superseded ones included; its index lists no more than that.
-     */
+    /** Same-term runs in the current file, including superseded ones. An upper bound for its file index. */
     private int runsInFile;
 
-    /**
-     * Number of entries in the current file that are no client's, superseded ones included; its index lists no more.
-     */
+    /** Control entries in the current file, including superseded ones. An upper bound for its file index. */
     private int nonClientsInFile;
 
     private long bytesSinceMark;
@@ -67,21 +61,21 @@ final class RecordWriter {
     /** Whether a record other than a mark was written since the last mark. */
     private boolean unmarked;
 
-    /** The commit watermark in the newest hard state or header, and the position behind which that one is flushed. */
+    /** The commit watermark in the newest hard state or file header, and the position of that record. */
     private long newestWatermark;
 
     private long newestWatermarkAt;
-    /** The same of the oldest one that waits for its flush. */
+    /** The same for the oldest such record that is waiting to be flushed. */
     private long writtenWatermark;
 
     private long writtenWatermarkAt;
-    /** The newest commit watermark that is known to be on the disk. */
+    /** The newest commit watermark known to be on disk. */
     private long flushedWatermark;
 
     /**
-     * Continues a recovered log, or begins the first file of a new one.
+     * Continues a recovered log, or starts the first file of a new log.
      *
-     * @param state that of {@code recovered}
+     * @param state the state taken from {@code recovered}
      */
     RecordWriter(
             final RecordStream stream,
@@ -107,9 +101,9 @@ final class RecordWriter {
     }
 
     /**
-     * Writes an entry of this leader.
+     * Writes an entry that this member created as leader.
      *
-     * @return its position
+     * @return the entry's position
      */
     long entry(
             final byte kind,
@@ -125,9 +119,9 @@ final class RecordWriter {
     }
 
     /**
-     * Writes a leader's entry byte for byte.
+     * Writes a replicated entry byte for byte.
      *
-     * @return its position
+     * @return the entry's position
      */
     long entry(final LogRecord entry) {
         final DirectBuffer bytes = entry.buffer();
@@ -149,41 +143,41 @@ final class RecordWriter {
         unmarked = true;
     }
 
-    /** Makes room for a hard state, which must happen before the state changes. */
+    /** Makes room for a hard state. Must be called before the state changes. */
     void prepareHardState() {
         prepare(HardStateRecord.LENGTH, false);
     }
 
-    /** Writes the state's hard state, for which room was {@linkplain #prepareHardState() made}. */
+    /** Writes the current hard state. Call {@link #prepareHardState()} first. */
     void hardState() {
         appendHardState();
         unmarked = true;
     }
 
-    /** Whether everything appended is flushed and something other than a mark was appended since the last mark. */
+    /** Whether all records are flushed and a record other than a mark was appended since the last mark. */
     boolean isMarkDue() {
         final boolean isTrimUnmarked = state.trimmedBefore().index() > newestWatermark;
         return (unmarked || isTrimUnmarked || isFileStateDue()) && evidence.isEverythingFlushed();
     }
 
-    /** As {@link ReplicaLog#lastMark()}. */
+    /** See {@link ReplicaLog#lastMark()}. */
     void lastMark() {
         if (isMarkDue()) {
             markIfRoom();
         }
     }
 
-    /** Writes a mark, unless that needs a new file. */
+    /** Writes a mark, unless that would require a new file. */
     void markIfRoom() {
         final int fileIndexLength = FileIndexRecord.length(entries.newestSlots().size(), runsInFile, nonClientsInFile);
         if (!closed && stream.fits(HardStateRecord.LENGTH, fileIndexLength)) {
             final boolean isFlushed = evidence.isEverythingFlushed();
             mark();
-            unmarked = !isFlushed; // This mark is no evidence for records that are not flushed yet.
+            unmarked = !isFlushed; // This mark proves nothing about records that are not flushed yet.
         }
     }
 
-    /** Writes a mark; called when the log has been idle for a while and {@link #isMarkDue()}. */
+    /** Writes a mark. Called when the log has been idle for a while and {@link #isMarkDue()} is true. */
     void mark() {
         if (isFileStateDue()) {
             writeFileState();
@@ -223,14 +217,12 @@ final class RecordWriter {
         writtenWatermarkAt = newestWatermarkAt;
     }
 
-    /**
-     * Whether what the log before the newest file adds up to is known, and not written yet.
-     */
+    /** Whether the snapshot for the newest file has been taken but not written yet. */
     private boolean isFileStateDue() {
         return state.boundary().isDue() && !closed;
     }
 
-    /** Writes the {@code FILE_STATE}, unless the file has no room for it: then another file must be a log's first. */
+    /** Writes the {@code FILE_STATE} if it fits. If it does not, this file can never be the first file of the log. */
     private void writeFileState() {
         final FileBoundary boundary = state.boundary();
         final int length = boundary.snapshot().recordLength();
@@ -254,11 +246,11 @@ final class RecordWriter {
     }
 
     /**
-     * Begins a file with which the log begins anew, behind the entry of a leader's {@code FILE_STATE}, and writes that
-     * record and a hard state.
+     * Resets the log to a leader's snapshot: starts a new first file after the snapshot's last entry, then writes the
+     * {@code FILE_STATE} and a hard state.
      */
     void beginAnew(final FileStateRecord record) {
-        Invariant.check(record.isWellFormed(), "a log begins anew with what says nothing of it");
+        Invariant.check(record.isWellFormed(), "cannot reset the log to a malformed snapshot");
         endFile();
         stream.roll();
         state.beginBehind(record.index(), record.term(), record.timestampMs());
@@ -279,17 +271,17 @@ final class RecordWriter {
         mark();
     }
 
-    /** The newest commit watermark that is on the disk: a start knows at least that these entries are committed. */
+    /** The newest commit watermark on disk. After a restart, at least these entries are known to be committed. */
     long flushedWatermark() {
         return flushedWatermark;
     }
 
-    /** Whether the record at a position is on the disk. */
+    /** Whether the record at this position is on disk. */
     boolean isFlushed(final long position) {
         return evidence.flushedBefore() > position;
     }
 
-    /** Makes room for a record, and writes the mark that may be due before it. */
+    /** Makes room for a record, first writing a mark if one is due. */
     private void prepare(final int recordLength, final boolean entry) {
         if (bytesSinceMark >= MARK_SPACING_BYTES && evidence.flushedBefore() > markedBefore) {
             mark();
@@ -309,14 +301,14 @@ final class RecordWriter {
         if (closed) {
             roll();
         } else if (fileIndexLength > FileIndexRecord.MAX_LENGTH || !stream.fits(recordLength, reserve)) {
-            // A hard state goes into a full file, behind its last entry, rather than wait for the next file.
+            // Rather than wait for the next file, write a hard state into the full file, after its last entry.
             if (entry || stream.isNextFileReady()) {
                 roll();
             }
         }
     }
 
-    /** Begins a new file although the current one is not full, if the disk has room for it. */
+    /** Starts a new file before the current one is full, if the disk has room for it. */
     void rollEarly() {
         if (stream.prepareNextFile()) {
             if (isFileStateDue()) {
@@ -352,7 +344,7 @@ final class RecordWriter {
         }
     }
 
-    private void writeFileHeader(final boolean beginsAnew) {
+    private void writeFileHeader(final boolean resetsLog) {
         final long flushedBefore = evidence.flushedBefore();
         final long prevPosition = lastPosition;
         final int length = FileHeaderRecord.encodePayload(
@@ -369,8 +361,8 @@ final class RecordWriter {
                         HardStateRecord.flags(state.isBlank(), state.hasLostEntries(), state.isCopy())),
                 flushedBefore,
                 prevPosition,
-                beginsAnew,
-                beginsAnew || entries.isEmpty() ? 0 : state.files().stateOffset(entries.newestFile()));
+                resetsLog,
+                resetsLog || entries.isEmpty() ? 0 : state.files().stateOffset(entries.newestFile()));
         appendOwn(
                 RecordKind.FILE_HEADER,
                 state.lastIndex(),
@@ -386,7 +378,7 @@ final class RecordWriter {
         onEvidenceWritten(flushedBefore);
     }
 
-    /** Appends a record whose payload stands in {@code whole} behind room for a header. */
+    /** Appends a metadata record whose payload is in {@code whole}, after the space left for the header. */
     private void appendOwn(
             final byte kind,
             final long index,
@@ -421,7 +413,7 @@ final class RecordWriter {
         evidence.onAppended(stream.lastSeq(), position + length);
     }
 
-    /** As {@link ReplicaLog#onFlushed}. */
+    /** See {@link ReplicaLog#onFlushed}. */
     void onFlushed(final long recordSeq) {
         evidence.onFlushed(recordSeq);
         stream.noteFlushed(evidence.flushedBefore());
@@ -431,7 +423,7 @@ final class RecordWriter {
         }
     }
 
-    /** As {@link ReplicaLog#acceptsEntries()}. */
+    /** See {@link ReplicaLog#acceptsEntries()}. */
     boolean acceptsEntries() {
         return stream.isSpaceReserved()
                 && (stream.isNextFileReady()

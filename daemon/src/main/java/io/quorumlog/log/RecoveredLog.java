@@ -3,15 +3,15 @@ package io.quorumlog.log;
 import io.quorumlog.log.format.RecordStream;
 
 /**
- * The result of recovery: the state that the records add up to, for one {@link ReplicaLog} to continue, and the
- * position where they {@linkplain #end() end}.
+ * The result of recovery: the replayed state, from which exactly one {@link ReplicaLog} continues, and the position
+ * where the records {@linkplain #end() end}.
  *
- * <p>The owner of the files removes what lies behind that end <em>before</em> the log continues. It first deletes the
- * files of which nothing is kept, newest first, so that a crash meanwhile leaves no gap. Then it cuts the end of the
- * newest file that is kept. Then it flushes what was kept, from the file of {@link #flushedBefore()} on.
+ * <p>The owner of the files must remove everything after that position <em>before</em> the log continues. It first
+ * deletes the files that are discarded entirely, newest first, so that a crash in between leaves no gap. It then
+ * truncates the newest remaining file. Finally it flushes the remaining files, starting with the file that contains
+ * {@link #flushedBefore()}.
  */
 public final class RecoveredLog {
-    /** No file. */
     public static final int NO_FILE = -1;
 
     private LogState state;
@@ -56,44 +56,42 @@ public final class RecoveredLog {
     }
 
     /**
-     * The file with which the log begins. Those before it are to be deleted: their entries are trimmed, or the log has
-     * begun anew. {@link #NO_FILE} in a new log.
+     * The log's first file, or {@link #NO_FILE} for a new log. Earlier files must be deleted, because their entries are
+     * trimmed or the log was reset to a snapshot.
      */
     public int oldestFile() {
         return oldestFile;
     }
 
     /**
-     * The newest file that keeps records: appending goes on in it, or in the next one; {@link #NO_FILE} in a new log.
+     * The newest file that keeps any records, or {@link #NO_FILE} for a new log. Appending continues in this file or
+     * the next.
      */
     public int newestFile() {
         return newestFile;
     }
 
-    /** The file whose end is to be cut off; {@link #NO_FILE} if none. It is the {@link #newestFile()}. */
+    /** The file to truncate, which is always the {@link #newestFile()}, or {@link #NO_FILE} if there is none. */
     public int cutFile() {
         return cutFile;
     }
 
-    /** Offset, counted as in a position, at which {@link #cutFile()} is to be cut. */
+    /** The offset at which to truncate {@link #cutFile()}, as in {@link RecordStream#offset}. */
     public long cutOffset() {
         return cutOffset;
     }
 
-    /** Files of which nothing is kept, in the order in which to delete them: newest first. A copy. */
+    /** Returns a copy of the list of files to discard entirely, in deletion order: newest first. */
     public int[] filesToDelete() {
         return filesToDelete.clone();
     }
 
-    /** Whether anything must be cut or deleted. */
+    /** Whether any file must be truncated or deleted. */
     public boolean needsRepair() {
         return cutFile != NO_FILE || filesToDelete.length > 0;
     }
 
-    /**
-     * The position from which on everything must be cut or deleted. Only for a log that
-     * {@linkplain #needsRepair() needs repair}.
-     */
+    /** The position from which everything must be removed. Valid only if {@link #needsRepair()} is true. */
     public long keptEnd() {
         return cutFile != NO_FILE
                 ? RecordStream.position(cutFile, cutOffset)
@@ -101,14 +99,14 @@ public final class RecoveredLog {
     }
 
     /**
-     * The position before which everything is known to have been flushed. Records behind it may be in the page cache
-     * only. At most {@link #end()}.
+     * The position before which everything is known to be flushed; at most {@link #end()}. Later records may exist only
+     * in the page cache.
      */
     public long flushedBefore() {
         return Math.min(flushedBefore, end);
     }
 
-    /** Whether each index in the files that were read is that of the file's entries, so that a start may trust it. */
+    /** Whether every file index that was read matches its file's entries, so that a later startup may trust it. */
     public boolean areIndexesRight() {
         return areIndexesRight;
     }
@@ -117,15 +115,15 @@ public final class RecoveredLog {
         return report;
     }
 
-    /** Whether no record was found: a new node, or one whose disk was wiped. */
+    /** Whether no record was found, because the node is new or its disk was wiped. */
     public boolean isEmpty() {
         return newestFile == NO_FILE;
     }
 
     /**
-     * Marks the log as one that lost entries, because its damaged end has been set aside. The member may have
-     * acknowledged those entries, and voted since. So it is blank, votes for nobody, and writes that down before
-     * anything else ({@link ReplicaLog}).
+     * Marks the log as having lost entries, because its damaged tail was set aside. The member may have acknowledged
+     * those entries and voted since. It therefore becomes blank and grants no votes, and {@link ReplicaLog} persists
+     * that before anything else.
      */
     public RecoveredLog withLostEntries() {
         state.loseEntries();
@@ -133,9 +131,9 @@ public final class RecoveredLog {
     }
 
     /**
-     * Marks the log as that of an older copy of the member's directory. What the member has promised since is not in
-     * it. So the member is blank, as if its disk had been wiped, and writes that down before anything else
-     * ({@link ReplicaLog}). A copy of a log that was blank already stays blank for the old reason.
+     * Marks the log as coming from a stale copy of the data directory, which lacks the member's later votes and
+     * acknowledgements. The member becomes blank, as if its disk had been wiped, and {@link ReplicaLog} persists that
+     * before anything else. A log that was already blank stays blank for the original reason.
      */
     public RecoveredLog asCopy() {
         if (!state.isBlank()) {
@@ -145,44 +143,44 @@ public final class RecoveredLog {
     }
 
     /**
-     * Whether entries were lost, and no leader has brought the member up to date since. Must not be called once a log
-     * continues from this.
+     * Whether entries were lost, and no leader has brought the member up to date since. Must not be called after
+     * {@link #takeState()}.
      */
     public boolean hasLostEntries() {
         return state.hasLostEntries();
     }
 
-    /** The committed level of the log. Must not be called once a log continues from this. */
+    /** The committed feature level. Must not be called after {@link #takeState()}. */
     public int level() {
         return (int) state.level().value();
     }
 
-    /** Hands over the state. Can be called once. */
+    /** Transfers ownership of the state to the caller. Can be called only once. */
     public LogState takeState() {
         if (state == null) {
-            throw new IllegalStateException("a recovered log is gone on with once");
+            throw new IllegalStateException("the recovered state has already been taken");
         }
         final LogState taken = state;
         state = null;
         return taken;
     }
 
-    /** Position of the last record kept; {@link RecordStream#NONE} if there is none. */
+    /** Position of the last retained record, or {@link RecordStream#NONE} if there is none. */
     public long lastPosition() {
         return lastPosition;
     }
 
-    /** Where the last record kept ends, as a position; 0 if there is none. */
+    /** End position of the last retained record, or 0 if there is none. */
     public long end() {
         return end;
     }
 
-    /** Whether the last record kept is a {@code FILE_INDEX}, behind which only a new file may begin. */
+    /** Whether the last retained record is a {@code FILE_INDEX}, so that the next record needs a new file. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** Whether the last record kept is a mark, and everything before it had been flushed when it was written. */
+    /** Whether the last retained record is a mark that was written when everything before it was flushed. */
     boolean isMarked() {
         return marked;
     }

@@ -1,17 +1,16 @@
 package io.quorumlog.log;
 
 /**
- * What recovery found and what it asks to be cut, for the log's one line.
+ * What recovery found and what it discards, for a one-line log message.
  *
- * @param files number of files that are kept
- * @param unread number of these files, the oldest, whose entries were taken from their indexes ({@link
- *     Recovery#recover(StoredFiles, NodeIdentity, int)})
- * @param firstIndex index of the first entry that is there; 1 unless older ones were trimmed
- * @param lastIndex index of the last entry; 0 if there is none
+ * @param files number of files retained
+ * @param unread how many of those files, the oldest, were loaded from their indexes instead of being read
+ * @param firstIndex index of the first stored entry; 1 unless the log was trimmed
+ * @param lastIndex index of the last entry, or 0 if there is none
  * @param lastTerm term of the last entry
- * @param term the term persisted last
- * @param votedFor the vote in that term; 0 for none
- * @param repair what was cut, in words; null if nothing
+ * @param term the last persisted term
+ * @param votedFor the vote in that term, or 0 for none
+ * @param repair a description of what is discarded, or null if nothing is
  */
 public record RecoveryReport(
         int files, int unread, long firstIndex, long lastIndex, long lastTerm, long term, int votedFor, String repair) {

@@ -11,22 +11,22 @@ import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 
 /**
- * A member's log and hard state on one stream of records. Owned by the replica, on the event loop's thread; appending,
- * copying and reading allocate nothing, and go from entry to entry without a search while they are sequential.
+ * A member's Raft log and hard state, stored in a single record stream. Owned by the replica and confined to the event
+ * loop thread. Appending, copying and reading do not allocate, and sequential access needs no search.
  *
- * <p>Besides what the core asks for, it writes three kinds of record of its own, always <em>before</em> the record that
- * is asked for, so that {@link #lastRecordSeq()} after a call is the number of that one: a {@code FILE_INDEX} and a
- * {@code FILE_HEADER} round each roll, and <em>marks</em>, hard states that say nothing new but how far the stream is
- * known to have been flushed. By them {@link Recovery} tells a torn tail from damage; so there is one for each
- * {@link RecordWriter#MARK_SPACING_BYTES} while there is load, one when it ends ({@link #isMarkDue()}), and one at a
- * clean stop ({@link #lastMark()}).
+ * <p>In addition to the records that the Raft core requests, the log writes metadata records: a {@code FILE_INDEX} and
+ * a {@code FILE_HEADER} around each roll, and <em>marks</em>. These always go <em>before</em> the requested record, so
+ * that {@link #lastRecordSeq()} after a call identifies the requested record. A mark is a hard state whose purpose is
+ * to record how far the stream is known to be flushed. {@code Recovery} uses marks to distinguish a torn tail from
+ * damage, so one is written every {@link RecordWriter#MARK_SPACING_BYTES} under load, one when the load ends
+ * ({@link #isMarkDue()}), and one at a clean shutdown ({@link #lastMark()}).
  *
- * <p>No call fails for want of room: when a record does not fit the file any more, the next file is begun, prepared or
- * not. {@link #acceptsEntries()} says beforehand whether that would have to wait. What goes wrong with the disk is a
- * {@link StorageException}, which stops the node.
+ * <p>No call fails because a file is full: if a record does not fit, the log rolls to the next file, whether or not
+ * that file has been prepared. {@link #acceptsEntries()} tells in advance whether that would block. Disk failures throw
+ * {@code StorageException}, which stops the node.
  */
 public final class ReplicaLog implements RaftLog {
-    /** So many files from the first one on hold entries that a follower may soon have. */
+    /** Number of files at the start of the log whose entries a follower can be expected to fetch soon. */
     private static final int NEAR_FILES = 4;
 
     private final RecordStream stream;
@@ -34,17 +34,18 @@ public final class ReplicaLog implements RaftLog {
     private final RecordWriter writer;
     private final LogReader reader;
     private final RollPolicy rolls;
-    /** Files before this one are deleted, or will be. */
+    /** Files before this one have been deleted or are scheduled for deletion. */
     private int oldestOnDisk;
 
     /**
-     * Continues a recovered log, or begins the first file of a new one.
+     * Continues a recovered log, or starts the first file of a new log.
      *
-     * @param stream open for appending. The caller has cut what {@code recovered} asks for, and then <em>flushed all
-     *     that recovery has read</em>, whatever the durability: what is in the log at a start counts as durable.
-     * @param recovered can't be used again. If it {@linkplain RecoveredLog#hasLostEntries() has lost entries}, or is
-     *     {@linkplain RecoveredLog#asCopy() a copy}, the first record says so, and has to be flushed before the member
-     *     says anything.
+     * @param stream open for appending. The caller must have removed what {@code recovered} discards, and then
+     *     <em>flushed everything that recovery read</em>, in every durability mode: whatever is in the log at startup
+     *     counts as durable.
+     * @param recovered cannot be reused. If it {@linkplain RecoveredLog#hasLostEntries() has lost entries} or is
+     *     {@linkplain RecoveredLog#asCopy() a copy}, the first record written says so, and must be flushed before the
+     *     member sends any message.
      */
     public ReplicaLog(final RecordStream stream, final RecoveredLog recovered, final NodeIdentity identity) {
         this.stream = stream;
@@ -58,7 +59,7 @@ public final class ReplicaLog implements RaftLog {
         }
     }
 
-    // Entries and hard state, written.
+    // Writing entries and hard state.
 
     @Override
     public void appendEntry(
@@ -84,7 +85,7 @@ public final class ReplicaLog implements RaftLog {
         checkEntry(entry.kind(), entry.term(), index);
         Invariant.check(
                 index > state.commitIndex(),
-                "a committed entry would be superseded (index, commit)",
+                "a committed entry would be overwritten (index, commit)",
                 index,
                 state.commitIndex());
         if (index > state.lastIndex()
@@ -104,7 +105,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     private void checkEntry(final byte kind, final long term, final long index) {
-        Invariant.check(RecordKind.isEntry(kind), "no kind of entry (kind, index)", kind, index);
+        Invariant.check(RecordKind.isEntry(kind), "not an entry kind (kind, index)", kind, index);
         Invariant.check(
                 index >= 1 && index <= state.lastIndex() + 1,
                 "an entry leaves a gap (index, last)",
@@ -116,42 +117,42 @@ public final class ReplicaLog implements RaftLog {
 
     @Override
     public void persistHardState(final long term, final int votedFor, final boolean blank) {
-        Invariant.check(term >= state.term(), "the term falls (new, old)", term, state.term());
+        Invariant.check(term >= state.term(), "the term decreases (new, old)", term, state.term());
         Invariant.check(
                 term > state.term() || state.votedFor() == 0 || state.votedFor() == votedFor,
                 "a second vote in a term (new, old)",
                 votedFor,
                 state.votedFor());
-        Invariant.check(state.isBlank() || !blank, "a member that is not blank turns blank");
+        Invariant.check(state.isBlank() || !blank, "a member that is not blank would become blank");
         writer.prepareHardState();
         state.hardState(term, votedFor, blank);
         writer.hardState();
     }
 
-    /** Whether everything appended is flushed and something other than a mark was appended since the last mark. */
+    /** Whether all records are flushed and a record other than a mark was appended since the last mark. */
     public boolean isMarkDue() {
         return writer.isMarkDue();
     }
 
-    /** Writes a mark; called when the log has been idle for a while and {@link #isMarkDue()}. */
+    /** Writes a mark. Called when the log has been idle for a while and {@link #isMarkDue()} is true. */
     public void mark() {
         writer.mark();
     }
 
     /**
-     * Writes the last mark of a clean stop, when everything is flushed, unless none is due or it would need a new file.
-     * This mark may be lost without harm. If it is there, it spares the next start work.
+     * Writes the final mark of a clean shutdown, once everything is flushed, unless no mark is due or it would require
+     * a new file. Losing this mark is harmless; it only saves work at the next startup.
      */
     public void lastMark() {
         writer.lastMark();
     }
 
-    /** Writes a mark after all records so far, unless that needs a new file. */
+    /** Writes a mark after all existing records, unless that would require a new file. */
     public void markIfRoom() {
         writer.markIfRoom();
     }
 
-    /** Notes that entries up to this index are committed. Later hard states record it as their watermark. */
+    /** Records that entries up to this index are committed. Later hard states persist it as their watermark. */
     public void onCommit(final long commitIndex) {
         Invariant.check(
                 commitIndex <= state.lastIndex(),
@@ -162,18 +163,18 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /**
-     * Notes that every record up to this number <em>is on the disk</em>. A number that only counts as durable in
-     * page-cache mode must not come here: a mark would then claim a flush that never happened, and a power loss would
-     * be taken for damage.
+     * Records that every record up to this sequence number <em>is on disk</em>. Never pass a number that only counts as
+     * durable in page-cache mode: a mark would then claim a flush that never happened, and a power loss would be
+     * mistaken for damage.
      */
     public void onFlushed(final long recordSeq) {
         writer.onFlushed(recordSeq);
     }
 
     /**
-     * Whether entries can be appended without waiting: false while room for the largest is not reserved on the disk, or
-     * the file may be too full for it and the next one is not prepared yet. A leader then takes no proposals, a
-     * follower no entries.
+     * Whether entries can be appended without blocking. False while no disk space is reserved for the largest entry, or
+     * while that entry might not fit in the current file and the next file is not ready. A leader then accepts no
+     * proposals, and a follower no entries.
      */
     @Override
     public boolean acceptsEntries() {
@@ -189,13 +190,13 @@ public final class ReplicaLog implements RaftLog {
      * Limits the time between the first and the last client entry of a file.
      *
      * @param spanMs {@link Long#MAX_VALUE} for no limit
-     * @param expiredBeforeMs older entries begin no new file: they are about to be trimmed
+     * @param expiredBeforeMs entries older than this never start a new file, because they are about to be trimmed
      */
     public void limitFileSpan(final long spanMs, final long expiredBeforeMs) {
         rolls.limitSpan(spanMs, expiredBeforeMs);
     }
 
-    /** Begins a new file if the log can't begin with the current one, so that the files so far can be deleted sooner. */
+    /** Rolls if the current file can never be the log's first file, so that existing files can be deleted sooner. */
     public void rollIfUnusable() {
         if (rolls.isCurrentFileUnusable()
                 && newestFile() > state.files().oldest()
@@ -204,39 +205,38 @@ public final class ReplicaLog implements RaftLog {
         }
     }
 
-    /** Whether a {@code TRIM} to this index would begin a new file, because the current one holds only trimmed data. */
+    /** Whether a {@code TRIM} to this index would start a new file, because the current one holds only trimmed data. */
     public boolean needsNewFile(final long firstIndex) {
         return rolls.needsNewFile(firstIndex);
     }
 
-    /** Reads this log's entries. */
     public LogReader reader() {
         return reader;
     }
 
-    // The begin.
+    // Snapshots and trimming.
 
     /**
-     * Lets the log begin behind an entry that it does not have, or has as another one: with a leader's
-     * {@code FILE_STATE}. What it held before is given up. A start finds the old log or the new one, whole.
+     * Resets the log to a leader's snapshot, whose last entry this log lacks or has with a different term. All existing
+     * entries are discarded. The change is atomic: recovery finds either the old log or the new one.
      *
-     * @param record a whole and well-formed {@link FileStateRecord}
+     * @param record a complete, well-formed {@link FileStateRecord}
      */
     @Override
     public void beginAt(final LogRecord record) {
         Invariant.check(
                 record.index() > state.commitIndex(),
-                "a log begins anew before what is committed (base, commit)",
+                "a snapshot does not exceed the commit index (base, commit)",
                 record.index(),
                 state.commitIndex());
         writer.beginAnew(new FileStateRecord().wrap(record.buffer()));
     }
 
     /**
-     * Lets go of the oldest files whose entries are all trimmed, once a start would know of that.
+     * Releases the oldest fully trimmed files, once the trim is durable enough for recovery to see it.
      *
-     * @param neededIndex entries from here on are still needed
-     * @return whether a file went
+     * @param neededIndex entries from this index on are still needed
+     * @return whether any file was released for deletion
      */
     public boolean dropTrimmed(final long neededIndex) {
         final LogFiles files = state.files();
@@ -261,7 +261,7 @@ public final class ReplicaLog implements RaftLog {
         return false;
     }
 
-    /** Whether there is a file all of whose entries are trimmed, or one that is to be deleted for another reason. */
+    /** Whether any file is fully trimmed, or is due for deletion for another reason. */
     public boolean hasTrimmedFile() {
         final LogFiles files = state.files();
         return files.oldest() > oldestOnDisk
@@ -270,7 +270,7 @@ public final class ReplicaLog implements RaftLog {
                                 <= state.trimmedBefore().value();
     }
 
-    /** Like {@link #hasTrimmedFile()}, but not for files that can go only together with one that is not trimmed yet. */
+    /** Like {@link #hasTrimmedFile()}, but ignores files that can be deleted only together with an untrimmed file. */
     public boolean hasFileToDelete() {
         final LogFiles files = state.files();
         for (int file = files.oldest() + 1;
@@ -285,23 +285,23 @@ public final class ReplicaLog implements RaftLog {
         return files.oldest() > oldestOnDisk;
     }
 
-    /** Whether room is about to be made: an entry that trims the log waits for its commit, or a file for its deletion. */
+    /** Whether space is about to be freed, because a trim entry awaits commit or a file awaits deletion. */
     public boolean isTrimUnderWay() {
         return nextFirstIndex() > state.trimmedBefore().value() || hasFileToDelete();
     }
 
-    /** Whether a trimmed client entry is in a file whose deletion has not begun. */
+    /** Whether a trimmed client entry is still in a file whose deletion has not started. */
     public boolean hasTrimmedEntries() {
         return state.files().oldest() > oldestOnDisk
                 || lastClientIndexAtMost(Math.max(0, firstIndex() - 1)) > state.baseIndex();
     }
 
-    /** Index of the newest committed entry that has trimmed the log; 0 where that is not known. */
+    /** Index of the newest committed entry that trimmed the log, or 0 if unknown. */
     public long trimIndex() {
         return state.trimmedBefore().index();
     }
 
-    /** Number of the file that is appended to. */
+    /** Number of the file being appended to. */
     public int newestFile() {
         return state.files().newest();
     }
@@ -309,14 +309,14 @@ public final class ReplicaLog implements RaftLog {
     /** Whether an entry is in the oldest file or one of the next three. */
     public boolean isNearBegin(final long index) {
         final LogFiles files = state.files();
-        final int behind = files.oldest() + NEAR_FILES;
+        final int endFile = files.oldest() + NEAR_FILES;
         return index > state.baseIndex()
-                && (behind > files.newest() || index < state.entries().firstIndex(behind));
+                && (endFile > files.newest() || index < state.entries().firstIndex(endFile));
     }
 
     /**
-     * Index of the first entry of the oldest file from which on the files take no more than so many bytes. The two
-     * newest files always stay.
+     * Returns the first index of the oldest file such that it and all later files fit in {@code bytes}. The two newest
+     * files are always retained.
      */
     public long beginWithin(final long bytes) {
         final LogFiles files = state.files();
@@ -328,12 +328,12 @@ public final class ReplicaLog implements RaftLog {
         return state.entries().firstIndex(file);
     }
 
-    /** First index of the oldest file that may hold an entry of this time or later. All entries before it are older. */
+    /** First index of the oldest file that may hold an entry at or after this time. All earlier entries are older. */
     public long firstIndexOfFileAt(final long timestampMs) {
         return state.entries().firstIndex(fileAt(timestampMs));
     }
 
-    /** The index after the last entry of that file. */
+    /** The index after the last entry of the file that {@link #firstIndexOfFileAt} selects. */
     public long endIndexOfFileAt(final long timestampMs) {
         final int file = fileAt(timestampMs);
         return file == newestFile() ? lastIndex() + 1 : state.entries().firstIndex(file + 1);
@@ -349,10 +349,10 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /**
-     * Index below which the log must be trimmed so that this many files more can be deleted. More go if the log can't
-     * begin with the next one. Fewer go if it can't begin with any later one. The two newest files stay.
+     * Returns the index to trim to so that {@code count} more files can be deleted. More files are freed if the next
+     * file cannot be the log's first file, and fewer if no later file can. The two newest files are retained.
      *
-     * @param isUrgent whether only the newest file stays, if the log can begin with no other
+     * @param isUrgent retain only the newest file if no other file can be the log's first file
      */
     public long beginThatFrees(final int count, final boolean isUrgent) {
         final LogFiles files = state.files();
@@ -370,7 +370,7 @@ public final class ReplicaLog implements RaftLog {
                 .firstIndex(isUrgent && isStuck && files.stateOffset(files.newest()) > 0 ? files.newest() : begin);
     }
 
-    /** The file that holds the first entry that is not trimmed. */
+    /** The file that holds the first untrimmed entry. */
     private int firstUntrimmedFile() {
         final LogFiles files = state.files();
         int file = files.oldest();
@@ -380,13 +380,13 @@ public final class ReplicaLog implements RaftLog {
         return file;
     }
 
-    /** Whether a file says, on the disk, what the log before it adds up to. */
+    /** Whether the file's {@code FILE_STATE} is on disk, so that the log can start with this file. */
     private boolean isBeginSafe(final int file) {
         final int offset = state.files().stateOffset(file);
         return offset > 0 && writer.isFlushed(RecordStream.position(file, offset));
     }
 
-    // What is known without reading.
+    // In-memory state.
 
     @Override
     public long lastIndex() {
@@ -413,7 +413,7 @@ public final class ReplicaLog implements RaftLog {
         return stream.lastSeq();
     }
 
-    /** The last entry's timestamp, below which no later one's may be; 0 if there is none. */
+    /** Timestamp of the last entry, or 0 if there is none. Later entries must not have a lower timestamp. */
     public long lastTimestampMs() {
         return state.lastTimestampMs();
     }
@@ -424,71 +424,74 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /**
-     * Index of the first entry that readers may have: all before it are trimmed. One above the last index if all are; 0
-     * in an empty log.
+     * Index of the first readable entry; all earlier entries are trimmed. Returns the last index plus one if all
+     * entries are trimmed, and 0 for an empty log.
      */
     public long firstIndex() {
         return state.lastIndex() == 0 ? 0 : Math.max(state.trimmedBefore().value(), state.baseIndex() + 1);
     }
 
-    /** The first index once all entries are committed, as far as they trim the log; 1 if none does. */
+    /** The first index once all trim entries are committed, or 1 if there are none. */
     public long nextFirstIndex() {
         return state.trimmedBefore().newest();
     }
 
-    /** The cluster's {@link io.quorumlog.codec.record.Level}, as far as this member knows it to be committed. */
+    /** The cluster's {@linkplain io.quorumlog.codec.record.Level feature level}, as far as known to be committed. */
     public int level() {
         return (int) state.level().value();
     }
 
-    /** Index of the entry that raised the level; 0 where that is not known. */
+    /** Index of the entry that raised the feature level, or 0 if unknown. */
     public long levelIndex() {
         return state.level().index();
     }
 
-    /** The level once all entries are committed. */
+    /** The feature level once all entries are committed. */
     public int nextLevel() {
         return (int) state.level().newest();
     }
 
-    /** Index of the first entry that raises the level and is not committed; {@link Long#MAX_VALUE} if there is none. */
+    /** Index of the first uncommitted entry that raises the level, or {@link Long#MAX_VALUE} if there is none. */
     public long risingIndex() {
         return state.level().firstUncommittedIndex();
     }
 
-    /** Index of the last client entry; 0 if there is none. */
+    /** Index of the last client entry, or 0 if there is none. */
     public long lastClientIndex() {
         return lastClientIndexAtMost(state.lastIndex());
     }
 
-    /** Index of the last client entry at or below an index up to {@link #lastIndex()}; 0 if there is none. */
+    /**
+     * Index of the last client entry at or below {@code index}, which must not exceed {@link #lastIndex()}, or 0 if
+     * there is none.
+     */
     public long lastClientIndexAtMost(final long index) {
         return state.lastClientIndexAtMost(index);
     }
 
-    /** The first index at or after this one that holds a client entry; above {@link #lastIndex()} if there is none. */
+    /** Index of the first client entry at or after {@code index}; above {@link #lastIndex()} if there is none. */
     public long nextClientIndex(final long index) {
         return state.nextClientIndex(index);
     }
 
-    /** Bytes that the log's files take, without what is only reserved ahead of the log's end. */
+    /** Total size of the log's files, excluding space preallocated after the end of the log. */
     public long bytes() {
         return stream.bytes();
     }
 
-    /** The term as last persisted; 0 before the first. */
+    /** The last persisted term, or 0 if there is none. */
     public long term() {
         return state.term();
     }
 
-    /** The vote as last persisted; 0 if none was given in {@link #term()}. */
+    /** The last persisted vote, or 0 if no vote was cast in {@link #term()}. */
     public int votedFor() {
         return state.votedFor();
     }
 
     /**
-     * Whether this member is blank, as last persisted: the directory held no log, or a damaged one, and no leader has
-     * brought it up to date since. True before the first hard state.
+     * Whether this member is blank, as last persisted: the directory held no log or a damaged log, and no leader has
+     * brought the member up to date since. True before the first hard state.
      */
     public boolean isBlank() {
         return state.isBlank();
@@ -500,27 +503,24 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /**
-     * Whether the directory was found to be an older copy, and no leader has brought this member up to date since. Such
-     * a member is blank.
+     * Whether the data directory is a stale copy, and no leader has brought this member up to date since. Such a member
+     * is blank.
      */
     public boolean isCopy() {
         return state.isCopy();
     }
 
-    /**
-     * A watermark: entries up to this index are committed, perhaps more. After a start it is the one recorded last. At
-     * most {@link #lastIndex()}.
-     */
+    /** A lower bound on the commit index; after a restart, the last persisted value. At most {@link #lastIndex()}. */
     public long commitWatermark() {
         return state.commitIndex();
     }
 
-    /** Upper half of the cluster's id in the {@code CLUSTER} entry, committed or not; 0 while there is none. */
+    /** Upper half of the cluster ID in the {@code CLUSTER} entry, committed or not, or 0 if there is none. */
     public long clusterIdHigh() {
         return state.cluster() == null ? 0 : state.cluster().high();
     }
 
-    /** Lower half of the cluster's id. */
+    /** Lower half of the cluster ID. */
     public long clusterIdLow() {
         return state.cluster() == null ? 0 : state.cluster().low();
     }

@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  * so that all members roll at the same index and one {@code TRIM} frees the file everywhere.
  */
 final class RollPolicy {
-    /** An application that trims after every entry must not roll for each of them. */
+    /** Rate limit, so that an application that trims after every entry does not cause a roll each time. */
     private static final long TRIM_ROLL_SPACING_MS = 1_000;
 
     private final LogState state;
@@ -24,13 +24,13 @@ final class RollPolicy {
         this.state = state;
     }
 
-    /** As {@link ReplicaLog#limitFileSpan}. */
+    /** See {@link ReplicaLog#limitFileSpan}. */
     void limitSpan(final long spanMs, final long newExpiredBeforeMs) {
         maxSpanMs = spanMs;
         expiredBeforeMs = newExpiredBeforeMs;
     }
 
-    /** Whether the next entry, which is described here, is to begin a new file. */
+    /** Whether the given entry, which is about to be appended, should start a new file. */
     boolean rollsBefore(final byte kind, final long timestampMs, final DirectBuffer payload, final int offset) {
         if (kind == RecordKind.CLIENT) {
             return timestampMs - state.firstClientTimestampInFile() >= maxSpanMs && timestampMs >= expiredBeforeMs;
@@ -46,7 +46,7 @@ final class RollPolicy {
         return true;
     }
 
-    /** Whether all client entries on disk are below an index, and their files can't be deleted without a new file. */
+    /** Whether all stored client entries are below the index, but their files cannot be deleted without a roll. */
     boolean needsNewFile(final long firstIndex) {
         final long last = lastClientIndex();
         return last > state.baseIndex()
@@ -55,7 +55,7 @@ final class RollPolicy {
                         || isCurrentFileUnusable());
     }
 
-    /** Whether the log can never begin with the current file, although it could begin with a new one. */
+    /** Whether the current file can never be the log's first file, although a new file could. */
     boolean isCurrentFileUnusable() {
         return state.boundary().isUnusable() && state.level().value() >= Level.RETENTION;
     }

@@ -1,12 +1,13 @@
 /**
- * The log: which records the stream holds, and where. {@link io.quorumlog.log.ReplicaLog} writes entries and hard
- * states to one {@link io.quorumlog.log.format.RecordStream}, in the order in which they happen, and reads entries back;
- * written records never change: a new entry supersedes old ones by being appended. {@link io.quorumlog.log.EntryIndex}
- * finds an entry's place with memory that does not grow with the log. At a start, {@link io.quorumlog.log.recovery.Recovery}
- * reads the newest files, or all of them. It tells what a crash leaves from what only damage can leave, and returns the
- * state that the records add up to.
+ * The Raft log as a stream of records. {@link io.quorumlog.log.ReplicaLog} appends entries and hard states, in order,
+ * to a single {@link io.quorumlog.log.format.RecordStream}, and reads entries back. Written records never change. The
+ * log is truncated by appending an entry with an existing index; the replaced records stay in their files and are
+ * called <em>superseded</em>. {@link io.quorumlog.log.EntryIndex} locates entries by index.
  *
- * <p>The package is free of I/O, threads and clocks: the files are behind {@link io.quorumlog.log.format.RecordStream} and
+ * <p>{@link io.quorumlog.log.format} defines the record layouts, and {@link io.quorumlog.log.recovery} rebuilds the
+ * state from the files at startup.
+ *
+ * <p>These packages use no I/O, threads or clocks. They access files through {@code RecordStream} and
  * {@link io.quorumlog.log.recovery.StoredFiles}, which the simulation implements in memory.
  */
 package io.quorumlog.log;

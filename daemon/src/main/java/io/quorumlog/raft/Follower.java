@@ -70,14 +70,14 @@ final class Follower extends Role {
 
         final long prevIndex = message.prevIndex();
         if (prevIndex < 0 || prevIndex == 0 && message.prevTerm() != 0) {
-            throw new ProtocolException("no entry can be " + prevIndex + "@" + message.prevTerm());
+            throw new ProtocolException("invalid previous entry " + prevIndex + "@" + message.prevTerm());
         }
         // What is below the base is committed, so every leader of a later term has it, too.
         if (prevIndex > log.lastIndex()
                 || prevIndex >= log.baseIndex() && log.termAt(prevIndex) != message.prevTerm()) {
             Invariant.checkAgreement(
                     prevIndex > raft.commitIndex(),
-                    "a leader contradicts what is committed (prev, commit)",
+                    "a leader contradicts a committed entry (prev, commit)",
                     prevIndex,
                     raft.commitIndex());
             refusalOwed = true;
@@ -118,7 +118,7 @@ final class Follower extends Role {
         final LogRecord state = message.state();
         final long base = state.index();
         if (!state.isIntact(crc) || base < 1 || state.term() < 1 || state.term() > message.term()) {
-            throw new ProtocolException("no log can begin with " + message);
+            throw new ProtocolException("invalid snapshot: " + message);
         }
         if (base > log.lastIndex() || base >= log.baseIndex() && log.termAt(base) != state.term()) {
             if (!log.acceptsEntries()) {
@@ -126,7 +126,7 @@ final class Follower extends Role {
             }
             Invariant.checkAgreement(
                     base > raft.commitIndex(),
-                    "a leader contradicts what is committed (base, commit)",
+                    "a leader contradicts a committed entry (base, commit)",
                     base,
                     raft.commitIndex());
             raft.installSnapshot(state);
@@ -150,7 +150,7 @@ final class Follower extends Role {
             final LogRecord entry = entries.entry();
             if (entry.index() != index + 1 || entry.term() < Math.max(lastTerm, 1) || entry.term() > message.term()) {
                 throw new ProtocolException(
-                        "entry " + entry + " behind " + index + "@" + lastTerm + " in term " + message.term());
+                        "entry " + entry + " cannot follow " + index + "@" + lastTerm + " in term " + message.term());
             }
             lastTerm = entry.term();
             if (index < log.baseIndex()) {
@@ -166,11 +166,11 @@ final class Follower extends Role {
                 }
                 Invariant.checkAgreement(
                         index + 1 > raft.commitIndex(),
-                        "a committed entry would be superseded (index, commit)",
+                        "a committed entry would be overwritten (index, commit)",
                         index + 1,
                         raft.commitIndex());
                 if (index + 1 <= verifiedIndex) {
-                    throw new ProtocolException("entry " + entry + " supersedes one that the same leader had sent");
+                    throw new ProtocolException("entry " + entry + " overwrites an entry from the same leader");
                 }
                 raft.appendReplicated(entry);
             }

@@ -15,7 +15,7 @@ final class InflightWindow {
     }
 
     void add(final long lastIndex) {
-        Invariant.check(!isFull(), "a message was sent beyond the window");
+        Invariant.check(!isFull(), "a message was sent while the in-flight window was full");
         lastIndexes[(head + count) % lastIndexes.length] = lastIndex;
         count++;
     }

@@ -112,7 +112,7 @@ final class Leader extends Role {
         }
         if (reply.round() > readIndex.round()) {
             throw new ProtocolException(
-                    "round " + reply.round() + " is ahead of the leader's last " + readIndex.round());
+                    "round " + reply.round() + " exceeds the leader's last round " + readIndex.round());
         }
         replicator.onAppendReply(slot, reply);
         advanceCommitIndex();
@@ -164,19 +164,19 @@ final class Leader extends Role {
     String transferTo(final int target) {
         final int slot = members.slotOf(target);
         if (slot == Membership.NO_SLOT) {
-            return "member " + target + " is not one of the cluster";
+            return "member " + target + " is not in the cluster";
         }
         if (slot == self) {
-            return "member " + target + " leads already";
+            return "member " + target + " is already the leader";
         }
         if (transfer != null) {
-            return "a transfer to member " + members.id(transfer.targetSlot()) + " is under way";
+            return "a transfer to member " + members.id(transfer.targetSlot()) + " is in progress";
         }
         if (!progress.of(slot).isConnected()) {
             return "member " + target + " is not connected";
         }
         if (progress.of(slot).isBlank()) {
-            return "member " + target + " is blank: its log was empty or damaged, and it is not brought up to date yet";
+            return "member " + target + " is blank: its log was empty or damaged, and it has not caught up yet";
         }
         transfer = new LeadershipTransfer(slot, raft.nowNs(), raft.config().electionTimeoutNs());
         abortedTargetSlot = Membership.NO_SLOT;

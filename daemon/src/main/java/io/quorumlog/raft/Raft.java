@@ -102,7 +102,7 @@ public final class Raft {
         votePolicy = new VotePolicy(this, effects);
         sender = new MessageSender(this, effects);
         checkIsInLog(commitIndex);
-        Invariant.check(log.lastTerm() <= term, "the log is of a later term (last, term)", log.lastTerm(), term);
+        Invariant.check(log.lastTerm() <= term, "the last entry is ahead of the current term (last, term)", log.lastTerm(), term);
         role = new Follower(this, NONE);
         resetElectionTimer();
     }
@@ -261,7 +261,7 @@ public final class Raft {
 
     /** Starts a leadership transfer (thesis 3.10). Returns null, or the reason why it cannot start. */
     public String transferLeadership(final int target) {
-        return role instanceof Leader leader ? leader.transferTo(target) : "this member does not lead";
+        return role instanceof Leader leader ? leader.transferTo(target) : "this member is not the leader";
     }
 
     /** Fires due timers. Called after the messages of a loop iteration, so a paused member handles those first. */
@@ -319,7 +319,7 @@ public final class Raft {
     }
 
     private void enterTerm(final long newTerm, final int vote) {
-        Invariant.check(newTerm > term, "the term does not rise (new, old)", newTerm, term);
+        Invariant.check(newTerm > term, "the term does not increase (new, old)", newTerm, term);
         votePolicy.onTermEnds();
         term = newTerm;
         votedFor = vote;

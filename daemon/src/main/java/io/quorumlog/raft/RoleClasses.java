@@ -35,7 +35,7 @@ final class RoleClasses {
             try {
                 lookup.ensureInitialized(each);
             } catch (final IllegalAccessException e) {
-                throw new AssertionError("a class of this package", e);
+                throw new AssertionError("cannot initialize a class of this package", e);
             }
         }
     }

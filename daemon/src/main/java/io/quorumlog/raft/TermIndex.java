@@ -86,7 +86,7 @@ public final class TermIndex {
     /** Term of the entry at {@link #baseIndex()}…{@link #lastIndex()}; 0 for 0. */
     public long termAt(final long index) {
         Invariant.check(
-                index >= baseIndex && index <= lastIndex, "term of an entry that is not there", index, lastIndex);
+                index >= baseIndex && index <= lastIndex, "term requested for an entry outside the log", index, lastIndex);
         return index == 0 ? 0 : terms[runOf(index)];
     }
 
@@ -95,7 +95,7 @@ public final class TermIndex {
      * {@link #baseIndex()} has such a term, the index before that one.
      */
     public long lastIndexWithTermAtMost(final long term, final long index) {
-        Invariant.check(index >= baseIndex && index <= lastIndex, "looked for outside the log", index, lastIndex);
+        Invariant.check(index >= baseIndex && index <= lastIndex, "searched outside the log", index, lastIndex);
         if (index == 0) {
             return 0;
         }

@@ -96,7 +96,7 @@ final class Levels {
                         ? "The level rises as soon as all members are connected"
                         : "The level rises a day after all members allow it")
                 + ". If all connected members allow it, the command LEVEL " + Level.RETENTION
-                + " raises it at once, and rules out a downgrade";
+                + " raises it immediately, which rules out a downgrade";
     }
 
     void onGreeting(final int member, final MemberSettings settings, final long nowNs) {

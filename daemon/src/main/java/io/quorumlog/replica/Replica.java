@@ -180,13 +180,13 @@ public final class Replica implements ReplicaPort {
                 : null;
         if (theirs == null || !theirs.membership().equals(config.membership())) {
             throw new ProtocolException("member " + from + " replicates the first entry of "
-                    + (theirs == null ? "no cluster" : theirs) + ", but the members are "
+                    + (theirs == null ? "an invalid cluster" : theirs) + ", but the members are "
                     + config.membership());
         }
         final boolean isFixed = commands.isClusterKnown() || log.lastIndex() > 0 && log.termAt(1) == entry.term();
         if (isFixed && (theirs.high() != log.clusterIdHigh() || theirs.low() != log.clusterIdLow())) {
             throw new ProtocolException(
-                    "member " + from + " replicates the first entry of " + theirs + ", but this one is of "
+                    "member " + from + " replicates the first entry of " + theirs + ", but this member belongs to "
                             + new ClusterIdentity(log.clusterIdHigh(), log.clusterIdLow(), config.membership()));
         }
     }
@@ -195,14 +195,14 @@ public final class Replica implements ReplicaPort {
     private void checkBegin(final int from, final StartLog message) {
         final FileStateRecord begin = new FileStateRecord().wrap(message.state().buffer());
         if (!begin.isWellFormed()) {
-            throw new ProtocolException("member " + from + " sends no begin of a log: " + message);
+            throw new ProtocolException("member " + from + " sent a malformed snapshot: " + message);
         }
         final ClusterIdentity theirs = begin.cluster();
         final boolean isOurs = !commands.isClusterKnown()
                 || theirs.high() == log.clusterIdHigh() && theirs.low() == log.clusterIdLow();
         if (!isOurs || !theirs.membership().equals(config.membership())) {
-            throw new ProtocolException("member " + from + " sends the begin of a log of " + theirs
-                    + ", but the members are " + config.membership() + ", of cluster "
+            throw new ProtocolException("member " + from + " sent a snapshot of " + theirs
+                    + ", but the members are " + config.membership() + ", in cluster "
                     + ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()));
         }
     }
@@ -377,7 +377,7 @@ public final class Replica implements ReplicaPort {
     public String levelRefusal(final int speaks, final int supports) {
         return speaks >= log.level()
                 ? null
-                : "it speaks level " + speaks + ", this cluster is of level " + log.level()
+                : "it allows only level " + speaks + ", but this cluster is at level " + log.level()
                         + (log.levelIndex() > 0 ? " since entry " + log.levelIndex() : "")
                         + ": " + LevelMessages.remedy(supports, log.level());
     }

@@ -6,87 +6,87 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.PendingText;
 
 /**
- * The node around a replica. It tells the replica what clients may ask about the node, and takes what an operator
- * should see.
+ * The node that hosts a replica. Supplies the node information that clients can query, and receives the events that an
+ * operator should see.
  */
 public interface ReplicaEnvironment {
-    /** Whether a connection to that member stands. */
+    /** Whether the peer connection to the member is established. */
     boolean isConnected(int member);
 
-    /** Whether that connection is encrypted. */
+    /** Whether the peer connection to the member is encrypted. */
     default boolean isEncrypted(final int member) {
         return false;
     }
 
-    /** Clients connected now. */
+    /** Number of currently connected clients. */
     long clientConnections();
 
-    /** Flushes of the log since the start. */
+    /** Number of log flushes since startup. */
     long flushesTotal();
 
     /** The disk that holds the log. */
     DiskSpace diskSpace();
 
-    /** The disk is full, and retention has freed nothing: the node is to stop. */
+    /** Called when the disk is full and retention has freed nothing. The node must stop. */
     default void onDiskFull() {}
 
-    /** What was last {@linkplain #save saved}. Asked once, at the start. */
+    /** Returns the last {@linkplain #save saved} value. Called once, at startup. */
     default KnownPeers knownPeers() {
         return KnownPeers.NONE;
     }
 
-    /** Stores what is known of the other members. Must not block. */
+    /** Persists what is known about the other members. Must not block. */
     default void save(final KnownPeers known) {}
 
-    /** Entries have been trimmed; {@code report} says which and why. */
+    /** Called when entries have been trimmed; {@code report} says which and why. */
     default void onTrim(final String report) {}
 
-    /** A retention setting does not do what it says. */
+    /** Called when a retention setting does not have its configured effect. */
     default void onRetentionWarning(final String text) {}
 
-    /** A retention setting can't work. */
+    /** Called when a retention setting cannot be satisfied. */
     default void onRetentionError(final String text) {}
 
-    /** Microseconds since 1970, at the moment of the call. */
+    /** The current time in microseconds since the Unix epoch. */
     long epochMicros();
 
-    /** Begins to write what METRICS shows, on another thread. */
+    /** Starts rendering the METRICS reply on another thread. */
     PendingText metrics();
 
-    /** Who is served on the client port. The same object for as long as nothing changes. */
+    /** The access policy of the client port. Returns the same object until the policy changes. */
     default AccessPolicy guard() {
         return AccessPolicy.OPEN;
     }
 
     /**
-     * A client has begun something that concerns the whole cluster. Where nobody keeps a log, nothing happens.
+     * Called when a client starts an administrative command that affects the whole cluster. Does nothing by default.
      *
-     * @param deed its command with the argument
-     * @param user null if the client did not say who it is
-     * @param address of the client
+     * @param command the command and its argument
+     * @param user null if the client has not authenticated
+     * @param address the client's address
      */
-    default void onAudit(final String deed, final String user, final String address) {}
+    default void onAudit(final String command, final String user, final String address) {}
 
-    /** This member did not vote for a candidate, only because it is blank; {@code reason} in words. */
+    /** Called when this member refuses a vote only because it is blank; {@code reason} is human-readable. */
     void onVoteWithheld(int candidate, long term, String reason);
 
     /**
-     * A message to a member and its answer take longer than the election timeout, so that elections may find no winner.
-     * Told once a member, unless it turns out to be farther away.
+     * Called when the round trip to a member exceeds the election timeout, so that elections may fail. Called once per
+     * member, and again only if the round trip turns out to be longer.
      *
-     * @param fittingTimeoutNs an election timeout that is long enough
+     * @param fittingTimeoutNs a sufficient election timeout
      */
     void onFarMember(int member, long roundTripNs, long fittingTimeoutNs);
 
-    /** This member is no longer blank: {@code leaderId} has brought it up to date, or founds the cluster. */
+    /** Called when this member stops being blank: {@code leaderId} brought it up to date or bootstraps the cluster. */
     void onBlanknessEnded(long term, int leaderId);
 
     /**
-     * The next entry that a member lacks can't be sent to it: {@code max-entry-bytes} is smaller now than when the
-     * entry was appended. Called at each attempt.
+     * Called on every attempt to send a member an entry that is too large, because {@code max-entry-bytes} has been
+     * lowered since the entry was appended.
      */
     void onEntryTooLarge(int member, long index, int payloadBytes);
 
-    /** Role, term or known leader changed. */
+    /** Called when the role, the term or the known leader changes. */
     void onRole(RoleKind role, long term, int leaderId, String reason);
 }

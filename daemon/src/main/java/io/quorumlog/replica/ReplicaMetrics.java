@@ -7,7 +7,7 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 
-/** Looks at the core once a turn, and measures what STATUS does not show. Never allocates but when it is asked. */
+/** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */
 final class ReplicaMetrics {
     private final Raft raft;
     private final int memberId;
@@ -23,7 +23,7 @@ final class ReplicaMetrics {
         times = new CommitTimes(members.size());
     }
 
-    /** To be called at the end of a turn's work. */
+    /** Called at the end of each loop iteration. */
     void onTurn(final long lastIndex, final long nowNs) {
         final int leaderId = raft.leaderId();
         if (leaderId != lastLeaderId && leaderId != Raft.NONE) {
@@ -42,7 +42,7 @@ final class ReplicaMetrics {
         }
     }
 
-    /** @param errors replies with an error */
+    /** @param errors counts of error replies */
     ReplicaFigures figures(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
         return new ReplicaFigures(
                 status,

@@ -79,18 +79,18 @@ final class RetentionWarnings {
     private void warn(final long nowNs) {
         final List<String> warnings = differences();
         if (isBlockedByLevel()) {
-            warnings.add("the cluster is of level " + log.level() + ": retention deletes nothing before level "
+            warnings.add("the cluster is at feature level " + log.level() + ": retention deletes nothing before level "
                     + Level.RETENTION + ". " + levels.howToRaise());
         }
         // Version 0.1 has no such settings. The warning about the level covers a member that runs it.
         final boolean isUnknown = peers.unknownMember() != 0 && levels.speaks(peers.unknownMember()) != Level.FIRST;
         if (isUnknown && retention.awaitedMember() != 0) {
             warnings.add("retention waits for the settings of member " + peers.unknownMember()
-                    + ", which this member has never learned: start that member. It is ignored one hour after this"
-                    + " member's start, or when a disk is nearly full");
+                    + ", which this member has never received: start that member. It is ignored one hour after this"
+                    + " member started, or when a disk is nearly full");
         } else if (isUnknown && peers.mostGenerous().isLimited()) {
             warnings.add("retention ignores member " + peers.unknownMember()
-                    + ", whose settings this member has never learned: an hour has passed, or a disk is nearly full");
+                    + ", whose settings this member has never received: an hour has passed, or a disk is nearly full");
         }
         if (retention.isHeldByClock(nowNs)) {
             warnings.add("the wall clock has jumped: retain-ms ignores the jump for one hour. Check the clock");
@@ -128,11 +128,11 @@ final class RetentionWarnings {
         peers.all().forEach((id, settings) -> {
             final long theirs = setting.applyAsLong(settings);
             if (theirs >= 0 && theirs != own) {
-                warnings.add("member " + id + " has " + name + "=" + theirs + ", this member " + own + ": "
+                warnings.add("member " + id + " has " + name + "=" + theirs + ", but this member has " + own + ": "
                         + (theirs == 0 || own == 0
                                 ? name + " deletes nothing while any member has it off"
-                                : "the value that deletes less applies")
-                        + "; set the same on all members");
+                                : "the value that retains more applies")
+                        + "; set the same value on all members");
             }
         });
     }

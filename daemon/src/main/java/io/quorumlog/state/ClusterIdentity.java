@@ -44,7 +44,7 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
 
     public ClusterIdentity {
         if ((high | low) == 0) {
-            throw new IllegalArgumentException("a cluster's id is never 0");
+            throw new IllegalArgumentException("the cluster ID must not be 0");
         }
     }
 

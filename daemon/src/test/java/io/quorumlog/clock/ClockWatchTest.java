@@ -206,7 +206,7 @@ final class ClockWatchTest {
 
         lieMs = HOUR_MS;
         turns(20);
-        assertSaid("WARN clock=unconfirmed shows=2027-01-15T09:00:12Z others=\"\" reason=\"it has leapt by 3600 s");
+        assertSaid("WARN clock=unconfirmed shows=2027-01-15T09:00:12Z others=\"\" reason=\"the clock jumped by 3600 s");
     }
 
     @Test

@@ -241,7 +241,7 @@ final class TrimmedLogTest {
         fixture.stream.deleteFile(1);
 
         final DamagedLogException damage = assertThrows(DamagedLogException.class, fixture::recover);
-        assertTrue(damage.getMessage().contains("the log does not begin there"), damage.getMessage());
+        assertTrue(damage.getMessage().contains("the start of the log is lost"), damage.getMessage());
         assertEquals(0, damage.soundIndex(), "nothing there that others could make good");
 
         fixture.stream.deleteFile(3);

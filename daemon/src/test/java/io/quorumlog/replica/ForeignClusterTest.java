@@ -81,7 +81,7 @@ class ForeignClusterTest {
 
         refused(
                 new AppendEntries().wrapAndEncode(buffer, 0, 2, 1).entryBytes(LogRecord.HEADER_LENGTH),
-                "the first entry of no cluster");
+                "the first entry of an invalid cluster");
     }
 
     private void refused(final AppendEntries message, final String words) {

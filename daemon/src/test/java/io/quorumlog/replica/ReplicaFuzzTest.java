@@ -43,8 +43,8 @@ final class ReplicaFuzzTest {
 
     private static final List<String> SAFETY_IS_LOST = List.of(
             "two leaders in one term",
-            "a leader contradicts what is committed",
-            "a committed entry would be superseded");
+            "a leader contradicts a committed entry",
+            "a committed entry would be overwritten");
 
     private final NodeIdentity identity = new NodeIdentity(1, Membership.of(IDS));
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));

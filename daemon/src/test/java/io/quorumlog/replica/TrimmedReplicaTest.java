@@ -335,7 +335,7 @@ class TrimmedReplicaTest {
         start(Level.NEWEST);
         seconds(3);
         assertEquals("1", status("level"));
-        assertNotice("the command LEVEL 2 raises it at once");
+        assertNotice("the command LEVEL 2 raises it immediately");
         disk.free = 500_000_000;
         seconds(1);
         assertEquals("2", status("level"));
@@ -401,13 +401,13 @@ class TrimmedReplicaTest {
         start(Level.FIRST);
         append();
         assertEquals(
-                "-ERR the cluster is of level 1, TRIM needs 2: member 1 speaks only 1: set max-level=2 on that member, or remove the setting, and restart it",
+                "-ERR the cluster is at feature level 1, but TRIM needs level 2: member 1 supports only level 1: set max-level=2 on that member, or remove the setting, and restart it",
                 client.ask("TRIM 5"));
 
         start(Level.NEWEST);
         assertEquals("*2\r\n:1\r\n:2", client.ask("LEVEL"));
         assertEquals(
-                "-ERR the cluster is of level 1, TRIM needs 2: it rises by itself in 24 h; LEVEL 2 raises it at once",
+                "-ERR the cluster is at feature level 1, but TRIM needs level 2: it rises automatically in 24 h; LEVEL 2 raises the level immediately",
                 client.ask("TRIM 5"));
         assertEquals(86_400_000 - 1_000, Long.parseLong(status("level_rises_in_ms")), 1_000);
         final String raised = client.ask("LEVEL 2");

@@ -1,8 +1,8 @@
 package io.quorumlog.log.format;
 
 /**
- * Stored records are not what was written, or can't be read while the log is in use; the message names file, offset and
- * index, as far as they are known. The node stops, or repairs itself.
+ * Thrown when stored records are damaged, or cannot be read while the log is in use. The message names the file, offset
+ * and index where known. The node then stops or repairs itself.
  */
 public final class DamagedLogException extends StorageException {
     private static final long serialVersionUID = 1L;
@@ -11,18 +11,18 @@ public final class DamagedLogException extends StorageException {
     private final long soundIndex;
 
     /**
-     * Damage met while the log is in use.
+     * Reports damage found while the log is in use.
      *
-     * @param message names file, offset and, where it is known, index; one line
+     * @param message one line with the file, the offset and, if known, the index
      */
     public DamagedLogException(final String message) {
         this(message, RecordStream.NONE, 0);
     }
 
     /**
-     * Something can't be read while the log is in use.
+     * Reports a read failure while the log is in use.
      *
-     * @param message names file and reason; one line
+     * @param message one line with the file and the reason
      */
     public DamagedLogException(final String message, final Exception cause) {
         super(message, cause);
@@ -31,23 +31,23 @@ public final class DamagedLogException extends StorageException {
     }
 
     /**
-     * Damage that recovery found.
+     * Reports damage found by recovery.
      *
-     * @param position where it begins: all records before it are whole, and agree with one another
-     * @param soundIndex the last entry before it; 0 if there is none
+     * @param position where the damage starts; all earlier records are intact and consistent
+     * @param lastIntactIndex the last entry before the damage, or 0 if there is none
      */
-    public DamagedLogException(final String message, final long position, final long soundIndex) {
+    public DamagedLogException(final String message, final long position, final long lastIntactIndex) {
         super(message);
         this.position = position;
-        this.soundIndex = soundIndex;
+        this.soundIndex = lastIntactIndex;
     }
 
-    /** Where the damage begins; {@link RecordStream#NONE} where that is not known. */
+    /** The position where the damage starts, or {@link RecordStream#NONE} if unknown. */
     public long position() {
         return position;
     }
 
-    /** The last entry before the damage; 0 if there is none. */
+    /** Index of the last entry before the damage, or 0 if there is none. */
     public long soundIndex() {
         return soundIndex;
     }

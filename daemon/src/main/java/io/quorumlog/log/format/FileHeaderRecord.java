@@ -15,8 +15,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * View of a {@code FILE_HEADER} record, the first of each file: whose file it is, and the state before it, so that the
- * file can be understood without those before it.
+ * View of a {@code FILE_HEADER}, the first record of every file. It identifies the file's owner and records the state
+ * before the file, so that the file can be interpreted without its predecessors.
  *
  * <pre>
  *   0             8               16              24               32         36              44       48       52
@@ -35,22 +35,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +---------------+-------+-----------+-------+----------------
  * </pre>
  *
- * {@code magic} reads {@code QLOGFILE}; {@code format} is the format of the file, which is the cluster's {@link Level}
- * when the file was begun; {@code file} the file's own number. {@code prevIndex}, {@code prevTerm} and {@code
- * prevTimestamp} are those of the last entry before the file, 0 if there was none. {@code prevPosition} is where the
- * last record of the file before begins (its {@code FILE_INDEX}), -1 in a log's first file. The cluster id is zero
- * until its entry is committed. {@code flushedBefore} is as in {@link HardStateRecord}. The member ids ascend.
+ * {@code magic} is {@code QLOGFILE}. {@code format} is the cluster's {@link Level} when the file was started, and
+ * {@code file} is the file's own number. {@code prevIndex}, {@code prevTerm} and {@code prevTimestamp} describe the
+ * last entry before the file, and are 0 if there is none. {@code prevPosition} is the position of the previous file's
+ * last record (its {@code FILE_INDEX}), or -1 in the first file of a new log. The cluster ID is zero until its entry is
+ * committed. {@code flushedBefore} is as in {@link HardStateRecord}. The member IDs are in ascending order.
  *
- * <p>What follows them is there from format 2 on. Bit 0 of {@code flags} says that the log begins anew with this file:
- * its {@code FILE_STATE} is the next record, {@code prevIndex} and what belongs to it are that record's, and all files
- * before are to be deleted. The bits from 1 on are the {@code flags} of a {@link HardStateRecord}: the file may be the
- * only one that is left, and have no hard state yet. {@code prevStateOffset} (4 B) is where the {@code FILE_STATE} of
- * the file before stands, 0 if it has none.
+ * <p>The fields after the IDs exist from format 2 on. Bit 0 of {@code flags} means that this file resets the log to a
+ * snapshot: its {@code FILE_STATE} is the next record, {@code prevIndex} and the related fields come from that record,
+ * and all earlier files must be deleted. The higher bits are the {@code flags} of a {@link HardStateRecord}, because
+ * this may be the only remaining file and contain no hard state yet. {@code prevStateOffset} (4 B) is the offset of the
+ * previous file's {@code FILE_STATE}, or 0 if it has none.
  */
 public final class FileHeaderRecord {
-    /** "QLOGFILE", as its little-endian bytes. */
+    /** "QLOGFILE" in little-endian byte order. */
     public static final long MAGIC = 0x454C_4946_474F_4C51L;
-    /** The newest format that this program reads. */
+    /** The newest format that this version can read. */
     public static final int NEWEST_FORMAT = Level.NEWEST;
 
     static final int MAGIC_OFFSET = LogRecord.HEADER_LENGTH;
@@ -66,11 +66,11 @@ public final class FileHeaderRecord {
     public static final int PREV_POSITION_OFFSET = FLUSHED_BEFORE_OFFSET + SIZE_OF_LONG;
     static final int MEMBER_COUNT_OFFSET = PREV_POSITION_OFFSET + SIZE_OF_LONG;
     static final int MEMBERS_OFFSET = MEMBER_COUNT_OFFSET + SIZE_OF_SHORT;
-    /** Bytes of the longest record. */
+    /** Maximum length of the record. */
     public static final int MAX_LENGTH =
             MEMBERS_OFFSET + Handshake.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_SHORT + SIZE_OF_INT;
 
-    /** Bytes behind the ids, from format 2 on. */
+    /** Length of the fields after the member IDs, from format 2 on. */
     private static final int MORE_LENGTH = SIZE_OF_SHORT + SIZE_OF_INT;
 
     private static final int BEGINS_ANEW = 1;
@@ -87,10 +87,10 @@ public final class FileHeaderRecord {
             int format, ClusterIdentity cluster, long term, int votedFor, long commitIndex, int hardStateFlags) {}
 
     /**
-     * Writes the payload of the record that begins at {@code offset}.
+     * Writes the payload of the record that starts at {@code offset}.
      *
-     * @param beginsAnew only from format 2 on
-     * @param prevStateOffset only written from format 2 on
+     * @param resetsLog allowed only from format 2 on
+     * @param prevStateOffset written only from format 2 on
      * @return length of the whole record
      */
     public static int encodePayload(
@@ -101,7 +101,7 @@ public final class FileHeaderRecord {
             final State state,
             final long flushedBefore,
             final long prevPosition,
-            final boolean beginsAnew,
+            final boolean resetsLog,
             final int prevStateOffset) {
         final int format = state.format();
         final ClusterIdentity cluster = state.cluster();
@@ -122,20 +122,20 @@ public final class FileHeaderRecord {
         if (format == Level.FIRST) {
             return length;
         }
-        final int flags = (beginsAnew ? BEGINS_ANEW : 0) | state.hardStateFlags() << HARD_STATE_SHIFT;
+        final int flags = (resetsLog ? BEGINS_ANEW : 0) | state.hardStateFlags() << HARD_STATE_SHIFT;
         target.putShort(offset + length, (short) flags, LITTLE_ENDIAN);
         target.putInt(offset + length + SIZE_OF_SHORT, prevStateOffset, LITTLE_ENDIAN);
         return length + MORE_LENGTH;
     }
 
-    /** Wraps a whole record of at least {@link #FILE_OFFSET} bytes, which the caller has checked. */
+    /** Wraps a whole record. The caller must have checked that it has at least {@link #FILE_OFFSET} bytes. */
     public FileHeaderRecord wrap(final DirectBuffer record) {
         buffer.wrap(record);
         return this;
     }
 
     /**
-     * Whether length and magic are those of a header of a format that we read. Before this is known, only magic and
+     * Whether the length and magic match a header in a supported format. Until this is known, only the magic and the
      * format may be read.
      */
     public boolean isWellFormed() {
@@ -149,17 +149,17 @@ public final class FileHeaderRecord {
         return MEMBERS_OFFSET + memberCount() * SIZE_OF_SHORT;
     }
 
-    /** Whether the log begins anew with this file. */
+    /** Whether this file resets the log to a snapshot. */
     public boolean beginsAnew() {
         return format() > Level.FIRST && (buffer.getShort(membersEnd(), LITTLE_ENDIAN) & BEGINS_ANEW) != 0;
     }
 
-    /** The {@link HardStateRecord#flags()} when the file was begun; only from format 2 on. */
+    /** The {@link HardStateRecord#flags()} when the file was started. Valid only from format 2 on. */
     public int hardStateFlags() {
         return buffer.getShort(membersEnd(), LITTLE_ENDIAN) >> HARD_STATE_SHIFT;
     }
 
-    /** Where the {@code FILE_STATE} of the file before stands; 0 if it has none, or none is known. */
+    /** Offset of the previous file's {@code FILE_STATE}, or 0 if it has none or the offset is unknown. */
     public int prevStateOffset() {
         return format() > Level.FIRST ? buffer.getInt(membersEnd() + SIZE_OF_SHORT, LITTLE_ENDIAN) : 0;
     }

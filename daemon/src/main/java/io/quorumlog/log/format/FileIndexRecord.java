@@ -11,8 +11,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * View of a {@code FILE_INDEX} record, the last of a closed file: where its entries are. It is searched in place, so
- * that closed files need no memory.
+ * View of a {@code FILE_INDEX}, the last record of a closed file, which locates the file's entries. The record is
+ * searched in place, so closed files need no memory.
  *
  * <pre>
  *   0             8               16              24         36              44          48       52           56
@@ -26,9 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +------------------------+-------------------------+---------------------------+----------------------------+
  * </pre>
  *
- * {@code firstIndex} to {@code lastIndex} are the entries that stand in the file and were not superseded when it was
- * closed; {@code firstIndex == lastIndex + 1} if there is none. Offsets are unsigned. Runs are those of equal term, the
- * first one cut at {@code firstIndex}.
+ * {@code firstIndex} to {@code lastIndex} are the file's entries that were live when it was closed;
+ * {@code firstIndex == lastIndex + 1} if there are none. Offsets are unsigned. A run is a sequence of entries with the
+ * same term; the first run is clipped to start at {@code firstIndex}.
  */
 public final class FileIndexRecord {
     static final int FIRST_INDEX_OFFSET = LogRecord.HEADER_LENGTH;
@@ -41,8 +41,8 @@ public final class FileIndexRecord {
     private static final int RUN_LENGTH = SIZE_OF_LONG + SIZE_OF_LONG;
 
     /**
-     * Largest record of this kind: a file that would need a larger one is closed before. It holds the slots of a full
-     * file's 64 MiB of ordinary entries ({@link EntryIndex#SLOT_SPACING_BYTES}) and a hundred and fifty thousand more.
+     * Maximum length of the record. A file is closed before its index would exceed this. It is enough for the slots of
+     * a full 64 MiB file of ordinary entries ({@code EntryIndex.SLOT_SPACING_BYTES}), plus 150,000 more.
      */
     public static final int MAX_LENGTH = 2 * 1024 * 1024;
 
@@ -54,10 +54,10 @@ public final class FileIndexRecord {
     }
 
     /**
-     * Writes the payload of the record that begins at {@code offset}, for a file whose entries begin at
-     * {@code firstIndex} and reach to the log's end.
+     * Writes the payload of the record that starts at {@code offset}, for a file that holds the entries from
+     * {@code firstIndex} to the end of the log.
      *
-     * @param target expandable, or with room enough
+     * @param target must be expandable or large enough
      * @return length of the whole record
      */
     public static int encodePayload(
@@ -96,7 +96,7 @@ public final class FileIndexRecord {
         return at - offset;
     }
 
-    /** How many runs of equal term the entries from {@code firstIndex} on make. */
+    /** Returns the number of same-term runs from {@code firstIndex} on. */
     public static int runsFrom(final long firstIndex, final TermIndex terms) {
         int runs = 0;
         for (long last = terms.lastIndex(); last >= firstIndex && last > 0; runs++) {
@@ -111,7 +111,7 @@ public final class FileIndexRecord {
         return this;
     }
 
-    /** Whether the record is as long as its counts say. */
+    /** Whether the record's length matches its counts. */
     public boolean isWellFormed() {
         if (buffer.capacity() < SLOTS_OFFSET) {
             return false;
@@ -124,9 +124,9 @@ public final class FileIndexRecord {
     }
 
     /**
-     * Whether the content is consistent: runs, and entries that are no client's, rise and are within the range of
-     * indexes. The record must be {@link #isWellFormed() well formed}. Slots are not checked here, because a search
-     * checks where they lead.
+     * Whether the content is consistent: the runs and the control entries are ascending and within the index range. The
+     * record must be {@linkplain #isWellFormed() well formed}. Slots are not checked here, because each lookup verifies
+     * the record that a slot points to.
      */
     public boolean isPossible() {
         final long last = lastIndex();
@@ -163,7 +163,7 @@ public final class FileIndexRecord {
         return buffer.getLong(LogRecord.INDEX_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Term of the file's last entry; if it has none, of the last entry before the file. */
+    /** Term of the file's last entry or, if the file has none, of the last entry before the file. */
     public long lastTerm() {
         return buffer.getLong(LogRecord.TERM_OFFSET, LITTLE_ENDIAN);
     }
@@ -184,18 +184,16 @@ public final class FileIndexRecord {
         return buffer.getLong(SLOTS_OFFSET + slot * SIZE_OF_LONG, LITTLE_ENDIAN);
     }
 
-    /** Offset in the file of the slot's record. */
+    /** File offset of the slot's record. */
     public long slotOffset(final int slot) {
         final int offsets = SLOTS_OFFSET + slotCount() * SIZE_OF_LONG;
         return Integer.toUnsignedLong(buffer.getInt(offsets + slot * SIZE_OF_INT, LITTLE_ENDIAN));
     }
 
-    /** First index of a run of equal term. */
     public long runFirstIndex(final int run) {
         return buffer.getLong(runOffset(run), LITTLE_ENDIAN);
     }
 
-    /** Last index of a run of equal term. */
     public long runLastIndex(final int run) {
         return run + 1 < runCount() ? runFirstIndex(run + 1) - 1 : lastIndex();
     }
@@ -208,7 +206,7 @@ public final class FileIndexRecord {
         return buffer.getLong(runOffset(runCount()) + i * SIZE_OF_LONG, LITTLE_ENDIAN);
     }
 
-    /** The last slot whose index is at most {@code index}; -1 if there is none. */
+    /** The last slot whose index is at most {@code index}, or -1 if there is none. */
     public int floorSlot(final long index) {
         int low = 0;
         int high = slotCount() - 1;

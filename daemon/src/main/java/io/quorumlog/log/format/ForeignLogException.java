@@ -1,6 +1,6 @@
 package io.quorumlog.log.format;
 
-/** The log is that of another node, or of a cluster of other members. */
+/** Thrown when the log belongs to another node, or to a cluster with different members. */
 public final class ForeignLogException extends StorageException {
     private static final long serialVersionUID = 1L;
 

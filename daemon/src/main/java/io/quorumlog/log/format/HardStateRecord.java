@@ -10,9 +10,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * View of a {@code HARD_STATE} record: term, vote, whether the member is blank, commit watermark, and what was known to
- * be flushed when it was written. A <em>mark</em> is a record that repeats the term, vote and blankness of the one
- * before. Only its watermark and its flushed position are new.
+ * View of a {@code HARD_STATE} record: the term, the vote, the blank state, the commit watermark, and the position
+ * known to be flushed when the record was written. A <em>mark</em> is a hard state that repeats the previous term, vote
+ * and blank state, and updates only the watermark and the flushed position.
  *
  * <pre>
  *   0                        8               16              32          36       40       44              52
@@ -21,19 +21,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +------------------------+---------------+---------------+-----------+--------+--------+---------------+
  * </pre>
  *
- * {@code commitIndex} is a watermark: entries up to it were committed, perhaps more. {@code votedFor} is 0 where no
- * vote was given in the term. Bit 0 of {@code flags} says that the member is blank: the log began empty, or lost
- * entries, and no leader has brought it up to date since. Bit 1, only together with bit 0, says that it lost entries.
- * Bit 2, only together with both, says that the directory is an older copy instead, and has not lost entries to damage:
- * versions that don't know this bit treat a copy as damaged, which is safe. {@code flushedBefore} is a position in the
- * stream (where the last record known to be flushed ends): everything before it had survived a flush; 0 where nothing
- * was known.
+ * {@code commitIndex} is a watermark, a lower bound on the commit index. {@code votedFor} is 0 if no vote was cast in
+ * the term. Bit 0 of {@code flags} means that the member is blank: the log started empty or lost entries, and no leader
+ * has brought it up to date since. Bit 1, set only with bit 0, means that entries were lost. Bit 2, set only with both,
+ * means that the cause is a stale copy of the directory rather than damage; versions that do not know this bit treat a
+ * copy as damaged, which is safe. {@code flushedBefore} is the end position of the last record known to be flushed, or
+ * 0 if unknown.
  */
 public final class HardStateRecord {
     static final int VOTED_FOR_OFFSET = LogRecord.HEADER_LENGTH;
     public static final int FLAGS_OFFSET = VOTED_FOR_OFFSET + SIZE_OF_INT;
     static final int FLUSHED_BEFORE_OFFSET = FLAGS_OFFSET + SIZE_OF_INT;
-    /** Bytes of the whole record. */
+    /** Length of the whole record. */
     public static final int LENGTH = FLUSHED_BEFORE_OFFSET + SIZE_OF_LONG;
 
     private static final int BLANK = 1;
@@ -42,7 +41,7 @@ public final class HardStateRecord {
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
-    /** Writes the payload of the record that begins at {@code offset}. */
+    /** Writes the payload of the record that starts at {@code offset}. */
     public static void encodePayload(
             final MutableDirectBuffer target,
             final int offset,
@@ -56,7 +55,7 @@ public final class HardStateRecord {
         target.putLong(offset + FLUSHED_BEFORE_OFFSET, flushedBefore, LITTLE_ENDIAN);
     }
 
-    /** The three as they are written, here and in each file's header. */
+    /** Encodes the flags as stored in hard states and file headers. */
     public static int flags(final boolean blank, final boolean lostEntries, final boolean copy) {
         return (blank ? BLANK : 0) | (lostEntries ? LOST_ENTRIES : copy ? LOST_ENTRIES | COPY : 0);
     }
@@ -73,7 +72,7 @@ public final class HardStateRecord {
         return (flags & COPY) != 0;
     }
 
-    /** Wraps a whole record of {@link #LENGTH} bytes; the caller has checked that. */
+    /** Wraps a whole record. The caller must have checked that it has {@link #LENGTH} bytes. */
     public HardStateRecord wrap(final DirectBuffer record) {
         buffer.wrap(record, 0, LENGTH);
         return this;
@@ -91,7 +90,7 @@ public final class HardStateRecord {
         return buffer.getInt(VOTED_FOR_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** As {@link #flags(boolean, boolean, boolean)} makes them. */
+    /** The flags as encoded by {@link #flags(boolean, boolean, boolean)}. */
     public int flags() {
         return buffer.getInt(FLAGS_OFFSET, LITTLE_ENDIAN);
     }

@@ -3,14 +3,14 @@ package io.quorumlog.log.format;
 import java.util.Arrays;
 
 /**
- * A list of rising entry indexes, for entries of a rare kind (about one an election). A search looks at the newest
- * index first. The array grows, and never shrinks. One thread.
+ * An ascending list of the indexes of rare entries (about one per election). Searches check the newest index first. The
+ * backing array never shrinks. Single-threaded.
  */
 public final class IndexList {
     private long[] indexes = new long[16];
     private int size;
 
-    /** Adds an index above all that are there. */
+    /** Adds an index, which must be greater than all existing ones. */
     public void add(final long index) {
         assert size == 0 || indexes[size - 1] < index;
         if (size == indexes.length) {
@@ -19,14 +19,13 @@ public final class IndexList {
         indexes[size++] = index;
     }
 
-    /** Drops {@code index} and all above. */
+    /** Removes {@code index} and all higher indexes. */
     public void removeFrom(final long index) {
         while (size > 0 && indexes[size - 1] >= index) {
             size--;
         }
     }
 
-    /** Drops what is below {@code index}. */
     public void removeBelow(final long index) {
         final int dropped = countBelow(index);
         size -= dropped;
@@ -41,7 +40,7 @@ public final class IndexList {
         return indexes[i];
     }
 
-    /** Number of indexes below {@code index}; so {@code get(countBelow(index))} is the first one at or above it. */
+    /** Number of indexes below {@code index}, so {@code get(countBelow(index))} is the first at or above it. */
     public int countBelow(final long index) {
         if (size == 0 || indexes[size - 1] < index) {
             return size;
@@ -50,7 +49,7 @@ public final class IndexList {
         return found >= 0 ? found : -found - 1;
     }
 
-    /** The first one at or above {@code index}; {@link Long#MAX_VALUE} if there is none. */
+    /** The first index at or above {@code index}, or {@link Long#MAX_VALUE} if there is none. */
     public long firstAtLeast(final long index) {
         final int i = countBelow(index);
         return i == size ? Long.MAX_VALUE : indexes[i];

@@ -4,23 +4,23 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An append-only stream of records over files, as the log sees the disk. A position is where a record begins:
- * {@code file << 32 | offset}; positions rise along the stream. An implementation knows only the length field of a
- * record.
+ * The log's view of the disk: an append-only stream of records that spans several files. A position is the start of a
+ * record, encoded as {@code file << 32 | offset}, and increases along the stream. Implementations interpret only a
+ * record's length field.
  *
- * <p>One thread. An append is visible to reads at once and survives a crash once a flush that began after it has ended.
- * Every failure is a {@link StorageException}, which stops the node.
+ * <p>Single-threaded. An append is visible to reads immediately, and survives a crash once a flush that started after
+ * it has completed. Every failure throws {@link StorageException}, which stops the node.
  */
 public interface RecordStream {
     /** No position. */
     long NONE = -1;
 
-    /** The file that a position lies in. */
+    /** The file number of a position. */
     static int file(final long position) {
         return (int) (position >>> 32);
     }
 
-    /** Where in its file a position is. */
+    /** The offset of a position within its file. */
     static long offset(final long position) {
         return position & 0xFFFF_FFFFL;
     }
@@ -30,7 +30,7 @@ public interface RecordStream {
     }
 
     /**
-     * Appends a record in two pieces, copying each once; its number is the new {@link #lastSeq()}.
+     * Appends a record given in two parts, copying each once. Its sequence number is the new {@link #lastSeq()}.
      *
      * @return position of the record
      */
@@ -42,33 +42,35 @@ public interface RecordStream {
             int payloadOffset,
             int payloadLength);
 
-    /** Number of the last record appended since the start; 0 before the first. */
+    /** Sequence number of the last record appended since startup, or 0 if there is none. */
     long lastSeq();
 
     /**
-     * Whether a record of {@code recordLength} bytes, and one of {@code reserve} bytes behind it, still fit the current
+     * Whether a record of {@code recordLength} bytes, followed by one of {@code reserve} bytes, fits in the current
      * file.
      */
     boolean fits(int recordLength, int reserve);
 
     /**
-     * Whether room on the disk has been reserved for the largest record and what closes a file. While it is false, the
-     * log takes no entries, because an append would wait for the disk. It becomes true by itself, or the node stops.
+     * Whether disk space is reserved for the largest record and for closing the file. While this is false, the log
+     * accepts no entries, because an append would block. It eventually becomes true, or the node stops.
      */
     boolean isSpaceReserved();
 
     /**
-     * Whether {@link #roll} can go on at once: the next file has been prepared. While it is false and the current file
-     * is full, the log takes no entries, and their senders keep them. It becomes true by itself, or the node stops.
+     * Whether the next file is prepared, so that {@link #roll} will not block. While this is false and the current file
+     * is full, the log accepts no entries and their senders hold them. It eventually becomes true, or the node stops.
      */
     boolean isNextFileReady();
 
-    /** Tries to make the next file {@linkplain #isNextFileReady() ready} now, for a roll before this one is full. */
+    /**
+     * Tries to make the next file {@linkplain #isNextFileReady() ready} now, to roll before the current one is full.
+     */
     default boolean prepareNextFile() {
         return isNextFileReady();
     }
 
-    /** As {@link DiskSpace#isUsingReserve()}. A leader then accepts no appends. */
+    /** Same as {@code DiskSpace.isUsingReserve()}. While this is true, a leader accepts no appends. */
     default boolean isUsingReserve() {
         return false;
     }
@@ -78,42 +80,42 @@ public interface RecordStream {
         return false;
     }
 
-    /** Begins the next file; the caller has written the current one's last record and writes the new one's first. */
+    /** Starts the next file. The caller writes the old file's last record before, and the new file's header after. */
     void roll();
 
-    /** Number of the file that is appended to. */
+    /** Number of the file being appended to. */
     int currentFile();
 
     /**
-     * Wraps {@code view} over the whole record at a position.
+     * Wraps {@code view} around the whole record at a position.
      *
-     * @param view valid until the next call of {@link #wrap}, {@link #next} or {@link #append}
-     * @throws DamagedLogException if no valid length field stands there
+     * @param view valid until the next call to {@link #wrap}, {@link #next} or {@link #append}
+     * @throws DamagedLogException if there is no valid length field at that position
      */
     void wrap(long position, UnsafeBuffer view);
 
-    /** Like {@link #wrap}, but only the header is sure to be there: for walks that pass over payloads. */
+    /** Like {@link #wrap}, but guarantees only the header. For scans that skip payloads. */
     void wrapHeader(long position, UnsafeBuffer view);
 
-    /** Position of the next record in the same file; {@link #NONE} while there is none. */
+    /** Position of the next record in the same file, or {@link #NONE} if there is none yet. */
     long next(long position, int recordLength);
 
     /**
-     * Says that everything before this position is on the disk. It is noted beside the files a little later, for
-     * {@link StoredFiles#flushedBefore()}. The position never falls.
+     * Reports that everything before this position is on disk. The position never decreases. It is written to the flush
+     * marker shortly afterwards, for {@code StoredFiles.flushedBefore()}.
      */
     void noteFlushed(long position);
 
-    /** Says that the record just appended, at this position, is a hard state. Copy detection refers to it. */
+    /** Reports that the record just appended at this position is a hard state. Used for copy detection. */
     default void noteHardState(final long position) {}
 
     /**
-     * Says that nobody reads the files before this one any more. They are deleted when it suits, oldest first, and a
-     * crash may bring any of them back.
+     * Reports that the files before this one are no longer read. They are deleted eventually, oldest first, and any of
+     * them may reappear after a crash.
      */
     void deleteBefore(int file);
 
-    /** Bytes that the files take, without what is only reserved ahead of the log's end. */
+    /** Total size of the files, excluding space preallocated after the end of the log. */
     long bytes();
 
     /** A file's name, for messages. */

@@ -3,8 +3,8 @@ package io.quorumlog.log.format;
 import java.util.Arrays;
 
 /**
- * One file's sparse table: entry indexes, rising, and the offset in the file of each one's record. From a slot on, up
- * to the next slot's index, the entries of the file follow one another without a gap. One thread.
+ * The sparse index of one file: ascending entry indexes and the file offsets of their records. Between one slot and the
+ * next slot's index, the file's entries are consecutive. Single-threaded.
  */
 public final class SparseIndex {
     private long[] indexes = new long[64];
@@ -45,7 +45,7 @@ public final class SparseIndex {
         return Integer.toUnsignedLong(offsets[slot]);
     }
 
-    /** The last slot whose index is at most {@code index}; -1 if there is none. */
+    /** The last slot whose index is at most {@code index}, or -1 if there is none. */
     public int floor(final long index) {
         if (size > 0 && indexes[size - 1] <= index) {
             return size - 1;

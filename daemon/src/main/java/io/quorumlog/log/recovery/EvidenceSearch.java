@@ -5,9 +5,9 @@ import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.StoredFiles.Found;
 
 /**
- * Looks for evidence that the log had been flushed beyond a hole. Evidence is in whole records behind the hole, in the
- * rest of its file and in later files, whatever stands between them, and in the note beside the files. Each method
- * returns in words where the evidence is, or null if it found none.
+ * Searches for evidence that the log was flushed beyond a hole. Evidence comes from any intact record after the hole,
+ * in the same file or a later one, and from the flush marker. Each method returns a description of where it found
+ * evidence, or null if it found none.
  */
 final class EvidenceSearch {
     private final StoredFiles files;
@@ -23,7 +23,7 @@ final class EvidenceSearch {
     /**
      * Searches the rest of a file.
      *
-     * @param scan stands at {@code first}; if there is no evidence, it ends at the file's end
+     * @param scan positioned at {@code first}; left at the end of the file if there is no evidence
      * @param hole position of the hole
      */
     String inRestOf(final int file, final StoredFiles.Scan scan, final Found first, final long hole) {
@@ -54,7 +54,7 @@ final class EvidenceSearch {
         return null;
     }
 
-    /** Searches the note beside the files. */
+    /** Checks the flush marker. */
     String inNote(final long hole) {
         return files.flushedBefore() > hole ? "the file " + StoredFiles.NOTE_NAME : null;
     }
@@ -67,7 +67,7 @@ final class EvidenceSearch {
             owner.checkHeader(file, stored.fileHeader());
         }
         final long evidence = stored.evidence(scan.record());
-        // No record has evidence for a place behind itself. Bytes that claim it belong to a payload, or are made up.
+        // A record cannot vouch for a position after itself. Bytes that claim to are part of a payload, or forged.
         return evidence > hole && evidence <= RecordStream.position(file, offset);
     }
 }

@@ -13,11 +13,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Takes what the oldest files hold from their headers and indexes, so that a start need not read them. It trusts them
- * only where evidence says that all of them had been flushed, and where headers and indexes fit one another.
+ * Loads the oldest files from their headers and indexes, so that startup need not read their entries. The files are
+ * trusted only if there is evidence that they were fully flushed, and if their headers and indexes are consistent.
  */
 final class IndexedStart {
-    /** So many files more are read, to find one that says what was before it. */
+    /** Maximum number of additional files to read in order to find one whose preceding state is known. */
     private static final int MOST_TRIES = 3;
 
     private final StoredFiles files;
@@ -44,10 +44,10 @@ final class IndexedStart {
     }
 
     /**
-     * Number of the oldest files that need not be read, because all of them had been flushed. The newest file with a
-     * whole header says so, in that header or in the records behind it. No older file knows more.
+     * Returns how many of the oldest files can be skipped because they were fully flushed. The evidence comes from the
+     * header or later records of the newest file with an intact header; no older file has better evidence.
      *
-     * @param filesRead how many of the newest files are read in any case
+     * @param filesRead how many of the newest files are always read
      */
     int unreadFiles(final int filesRead) {
         final int most = numbers.length - filesRead;
@@ -72,15 +72,15 @@ final class IndexedStart {
     }
 
     /**
-     * Whether all that the entries before a file agree on is known without them. The file's {@code FILE_STATE} says it.
-     * A file of the first format has none, and its header says what was committed then; so nothing behind that may be an
-     * entry that raises the level or trims the log.
+     * Whether the state before a file is known without reading the earlier entries. Normally the file's
+     * {@code FILE_STATE} provides it. A format 1 file has none, and its header gives only the commit index at the time,
+     * so no entry after that index may raise the feature level or trim the log.
      */
     private boolean isBeginKnown(final int file) {
         copyHeader(file);
         if (fileHeader.format() > Level.FIRST) {
             copyHeader(file + 1);
-            // A crash may keep the next file's header, and tear off the state that it names.
+            // A crash may preserve the next file's header but lose the FILE_STATE that it points to.
             final int offset = fileHeader.prevStateOffset();
             return offset > 0 && RecordStream.position(numbers[file], offset) < replay.flushedBefore();
         }
@@ -125,10 +125,10 @@ final class IndexedStart {
     }
 
     /**
-     * Searches a file's records from the first one on for {@linkplain StoredRecord#evidence evidence}. Ends at a record
-     * that is not whole, or when {@link RecordReplay#flushedBefore()} is above {@code enough}.
+     * Scans a file from its start for {@linkplain StoredRecord#evidence evidence}. Stops at the first record that is
+     * not intact, or once {@link RecordReplay#flushedBefore()} exceeds {@code enough}.
      *
-     * @return whether the file begins with a whole record
+     * @return whether the file starts with an intact record
      */
     private boolean findFlushed(final int number, final long enough) {
         try (StoredFiles.Scan scan = files.scan(number)) {
@@ -144,7 +144,7 @@ final class IndexedStart {
         }
     }
 
-    /** Applies the oldest files from their headers and indexes. The records between these are not read. */
+    /** Applies the oldest files from their headers and indexes, without reading the records in between. */
     void takeFromIndexes(final int count) {
         copyHeader(0);
         for (int file = 0; file < count; file++) {
@@ -160,13 +160,13 @@ final class IndexedStart {
             record.wrap(header, 0, header.capacity());
         }
         if ((fileHeader.clusterIdHigh() | fileHeader.clusterIdLow()) == 0) {
-            throw replay.damaged(numbers[count], headerOffset, "the cluster was not founded before");
+            throw replay.damaged(numbers[count], headerOffset, "the header has no cluster ID");
         }
         state.founded(
                 new ClusterIdentity(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow(), fileHeader.membership()));
     }
 
-    /** Copies a file's header to {@link #header} and wraps it. It must be of a version and format that we can read. */
+    /** Copies a file's header to {@link #header} and wraps it. Its version and format must be supported. */
     private void copyHeader(final int file) {
         try (StoredFiles.Scan scan = files.scan(numbers[file])) {
             final boolean isIntact = stored.isNextIntact(scan);
@@ -185,18 +185,18 @@ final class IndexedStart {
 
     private void takeIndex(final int number, final long position, final long least) {
         if (position < least || RecordStream.file(position) != number) {
-            throw replay.damaged(number, 0, "the next file's header does not go on behind it");
+            throw replay.damaged(number, 0, "the next file's header does not continue this file");
         }
         try (StoredFiles.Scan scan = files.scan(number, RecordStream.offset(position))) {
             if (!stored.isNextIntact(scan)
                     || record.kind() != RecordKind.FILE_INDEX
                     || !isPossibleIndex(scan.record())) {
-                throw replay.damaged(number, scan.offset(), "no index that could be the file's");
+                throw replay.damaged(number, scan.offset(), "no valid file index");
             }
             stored.checkVersion(number, scan.offset());
             state.closedFile(fileIndex, position);
             if (state.lastTerm() != fileIndex.lastTerm()) {
-                throw replay.damaged(number, scan.offset(), "the file's index is of another term");
+                throw replay.damaged(number, scan.offset(), "the file index has the wrong term");
             }
             replay.onClosedFile(position, record.length());
         }
@@ -206,7 +206,7 @@ final class IndexedStart {
     private void takeState(final int number, final int offset) {
         try (StoredFiles.Scan scan = files.scan(number, offset)) {
             if (offset == 0 || !stored.isNextIntact(scan) || record.kind() != RecordKind.FILE_STATE) {
-                throw replay.damaged(number, offset, "the log's first file does not say what was before it");
+                throw replay.damaged(number, offset, "the log's first file has no snapshot");
             }
             replay.applyFileState(number, offset, scan.record());
         }

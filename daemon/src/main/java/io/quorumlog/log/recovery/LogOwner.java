@@ -7,8 +7,8 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.raft.Membership;
 
 /**
- * Checks whose log it is: every file's header, and the entry that founded the cluster, must agree. A node's start says
- * which identity it expects. A survey takes the identity from the first header. One thread.
+ * Checks the log's owner: every file header and the bootstrap entry must agree. At startup the node supplies the
+ * expected identity; a survey takes it from the first header. Single-threaded.
  */
 final class LogOwner {
     private final StoredFiles files;
@@ -24,9 +24,9 @@ final class LogOwner {
     }
 
     /**
-     * Checks a header of our format.
+     * Checks a header in a supported format.
      *
-     * @throws ForeignLogException if it is another node's or another cluster's
+     * @throws ForeignLogException if the header belongs to another node or cluster
      */
     void checkHeader(final int file, final FileHeaderRecord header) {
         if (identity == null) {
@@ -34,7 +34,7 @@ final class LogOwner {
             source = files.name(file);
         }
         if (header.nodeId() != identity.nodeId()) {
-            throw new ForeignLogException(files.name(file) + " is data of node " + header.nodeId()
+            throw new ForeignLogException(files.name(file) + " belongs to node " + header.nodeId()
                     + ", but this is node " + identity.nodeId() + ": give each node its own data directory");
         }
         checkMembers(file, header.membership());
@@ -43,16 +43,16 @@ final class LogOwner {
     private NodeIdentity identityOf(final int file, final FileHeaderRecord header) {
         final Membership members = header.membership();
         if (!NodeIdentity.isValid(header.nodeId(), members)) {
-            throw new DamagedLogException(files.name(file) + " is damaged: its header is that of node "
-                    + header.nodeId() + " of members " + members + ", which can't be");
+            throw new DamagedLogException(files.name(file) + " is damaged: its header names node "
+                    + header.nodeId() + " and members " + members + ", which is invalid");
         }
         return new NodeIdentity(header.nodeId(), members);
     }
 
-    /** Checks the members that a file names. */
+    /** Checks the membership recorded in a file. */
     void checkMembers(final int file, final Membership members) {
         if (!members.equals(identity.membership())) {
-            throw new ForeignLogException(files.name(file) + " is data of a cluster of members " + members + ", but "
+            throw new ForeignLogException(files.name(file) + " belongs to a cluster with members " + members + ", but "
                     + source + " names members " + identity.membership());
         }
     }

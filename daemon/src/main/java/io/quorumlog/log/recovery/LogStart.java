@@ -5,19 +5,19 @@ import io.quorumlog.log.format.FileHeaderRecord;
 import io.quorumlog.log.format.RecordStream;
 
 /**
- * With which of the files found a log begins: with the oldest one, unless older files were about to be deleted. Then it
- * is the last file that says that the log begins anew with it, or else the first one behind the last gap that says what
- * was before it.
+ * Identifies the log's first file among the files found. This is the oldest file, unless older files were awaiting
+ * deletion. In that case it is the last file that resets the log to a snapshot, or else the first file after the last
+ * gap that has a {@code FILE_STATE}.
  *
- * @param file counted from the oldest file found
- * @param isAnew whether the log begins anew with it
+ * @param file offset from the oldest file found
+ * @param isReset whether that file resets the log to a snapshot
  */
 record LogStart(int file, boolean isAnew) {
     /** @param filesRead how many of the newest files are read */
     static LogStart find(final StoredFiles files, final int[] found, final int filesRead) {
         final StoredRecord stored = new StoredRecord(files);
-        // A begin is not looked for in files that are not read: older ones are deleted soon after such a one was begun.
-        // Should they still be there, the headers don't fit one another, and everything is read.
+        // Unread files are not checked for a reset, because the files before a reset are deleted soon after it. If they
+        // still exist, the headers are inconsistent and recovery reads the whole log.
         final int oldestRead = Math.max(0, found.length - Math.min(found.length, filesRead));
         int first = Math.max(0, found.length - 1);
         while (first > 0
@@ -25,14 +25,14 @@ record LogStart(int file, boolean isAnew) {
                 && !(first >= oldestRead && beginsAnew(files, found[first], stored))) {
             first--;
         }
-        final boolean isAnew = found.length > 0 && first >= oldestRead && beginsAnew(files, found[first], stored);
-        while (!isAnew && first + 1 < found.length && !mayBeFirst(files, found[first], found[first + 1], stored)) {
+        final boolean resets = found.length > 0 && first >= oldestRead && beginsAnew(files, found[first], stored);
+        while (!resets && first + 1 < found.length && !mayBeFirst(files, found[first], found[first + 1], stored)) {
             first++;
         }
-        return new LogStart(first, isAnew);
+        return new LogStart(first, resets);
     }
 
-    /** Whether a file is the first one that there ever was, or says what was before it, by the next file's header. */
+    /** Whether a file is the log's original first file or, according to the next header, has a {@code FILE_STATE}. */
     private static boolean mayBeFirst(
             final StoredFiles files, final int file, final int next, final StoredRecord stored) {
         try (StoredFiles.Scan scan = files.scan(file);
@@ -46,9 +46,7 @@ record LogStart(int file, boolean isAnew) {
         }
     }
 
-    /**
-     * Whether a file says that the log begins anew with it, and the state that it begins with was not torn off.
-     */
+    /** Whether a file resets the log to a snapshot, and that snapshot is intact. */
     static boolean beginsAnew(final StoredFiles files, final int file, final StoredRecord stored) {
         try (StoredFiles.Scan scan = files.scan(file)) {
             return stored.isNextIntact(scan)

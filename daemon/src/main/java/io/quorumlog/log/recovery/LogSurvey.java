@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A summary of a stopped log, for a person. {@link Recovery} reads every byte of the log, as a start would, and this
- * class counts what it finds. It changes nothing, and takes the log of any node. Memory does not grow with the entries.
+ * Summarizes an offline log for an operator. {@link Recovery} reads every byte of the log, as at startup, and this
+ * class counts what it finds. Read-only, and accepts the log of any node. Memory use does not grow with the number of
+ * entries.
  */
 public final class LogSurvey {
     private final StoredFiles files;
@@ -39,7 +40,7 @@ public final class LogSurvey {
     private RecoveryReport report;
     private StorageException damage;
 
-    /** What one file holds, superseded entries included. */
+    /** Statistics of one file, including superseded entries. */
     private static final class FileSurvey {
         final int file;
         long records;
@@ -52,18 +53,18 @@ public final class LogSurvey {
     }
 
     /**
-     * A file that a start would keep.
+     * A file that startup would retain.
      *
-     * @param firstIndex index of the first entry in it that is not superseded
-     * @param lastIndex index of the last such entry; below {@code firstIndex} if there is none
-     * @param records number of records of every kind, superseded ones included
+     * @param firstIndex index of the file's first live entry
+     * @param lastIndex index of the file's last live entry; below {@code firstIndex} if there is none
+     * @param records number of records of all kinds, including superseded ones
      */
     public record FileContents(int file, String name, long firstIndex, long lastIndex, long records) {}
 
     /** Receives the entries of {@link #visitEntries}. */
     @FunctionalInterface
     public interface EntryVisitor {
-        /** @param entry valid until this returns */
+        /** @param entry valid only during this call */
         void onEntry(LogRecord entry, boolean superseded);
     }
 
@@ -71,7 +72,7 @@ public final class LogSurvey {
         this.files = files;
     }
 
-    /** Reads the whole log. If something is wrong with it, {@link #damage()} of the result says what. */
+    /** Reads the whole log. Failures are reported by {@link #damage()} instead of being thrown. */
     public static LogSurvey of(final StoredFiles files) {
         final LogSurvey survey = new LogSurvey(files);
         try {
@@ -115,34 +116,33 @@ public final class LogSurvey {
     }
 
     /**
-     * What is wrong with the log, in the words of a start; null if nothing is. The other figures are valid only if this
-     * is null.
+     * The error that startup would report, or null if there is none. All other results are valid only if this is null.
      */
     public StorageException damage() {
         return damage;
     }
 
-    /** Whether a start would keep no record. A node that starts on such a log is blank. */
+    /** Whether startup would retain no records. A node that starts with such a log is blank. */
     public boolean isEmpty() {
         return surveys.isEmpty();
     }
 
-    /** Whose log it is; null if it is empty. */
+    /** The log's owner, or null if the log is empty. */
     public NodeIdentity identity() {
         return identity;
     }
 
-    /** The committed level of the log. */
+    /** The committed feature level. */
     public int level() {
         return (int) state.level().value();
     }
 
-    /** Version of the newest file's format. */
+    /** Format version of the newest file. */
     public int format() {
         return format;
     }
 
-    /** The cluster's id as 32 hexadecimal digits; null while the entry that founds it is not known to be committed. */
+    /** The cluster ID as 32 hexadecimal digits, or null if the bootstrap entry is not known to be committed. */
     public String clusterId() {
         final ClusterIdentity cluster = state.committedCluster();
         return cluster == null ? null : ClusterIdentity.idText(cluster.high(), cluster.low());
@@ -166,22 +166,22 @@ public final class LogSurvey {
         return state.term();
     }
 
-    /** The vote in {@link #term()}; 0 for none. */
+    /** The vote in {@link #term()}, or 0 for none. */
     public int votedFor() {
         return state.votedFor();
     }
 
-    /** A watermark: entries up to this index were committed, perhaps more. */
+    /** The commit watermark, a lower bound on the commit index. */
     public long commitIndex() {
         return state.commitIndex();
     }
 
-    /** Index of the first entry that readers may have: 1 unless older ones are trimmed. Above the last one if all are. */
+    /** Index of the first readable entry: 1 if nothing is trimmed, and above the last index if everything is. */
     public long firstIndex() {
         return Math.max(state.baseIndex() + 1, state.trimmedBefore().value());
     }
 
-    /** Index of the last entry; 0 if there is none. */
+    /** Index of the last entry, or 0 if there is none. */
     public long lastIndex() {
         return state.lastIndex();
     }
@@ -190,7 +190,7 @@ public final class LogSurvey {
         return state.lastTerm();
     }
 
-    /** Number of client entries from the {@linkplain #firstIndex() first} one on, without superseded ones. */
+    /** Number of live client entries from {@link #firstIndex()} on. */
     public long clientEntries() {
         final IndexList others = state.nonClients();
         return state.lastIndex() - firstIndex() + 1 - (others.size() - others.countBelow(firstIndex()));
@@ -201,17 +201,17 @@ public final class LogSurvey {
         return entryRecords - (state.lastIndex() - indexBefore);
     }
 
-    /** Number of records of every kind that were read. */
+    /** Number of records read, of all kinds. */
     public long records() {
         return records;
     }
 
-    /** What a start would cut off, in its own words; null if nothing. */
+    /** Describes what startup would discard, as startup would log it, or returns null if nothing. */
     public String repair() {
         return report.repair();
     }
 
-    /** Names of the files that a start would delete, because their entries are trimmed, or the log has begun anew. */
+    /** Names of the files that startup would delete, because they are trimmed or the log was reset to a snapshot. */
     public List<String> filesToDelete() {
         return IntStream.of(files.numbers())
                 .filter(file -> !isEmpty() && file < state.entries().oldestFile())
@@ -219,7 +219,7 @@ public final class LogSurvey {
                 .toList();
     }
 
-    /** The files that would be kept, oldest first. */
+    /** The files that startup would retain, oldest first. */
     public List<FileContents> files() {
         final EntryIndex entries = state.entries();
         final List<FileContents> contents = new ArrayList<>();
@@ -237,12 +237,12 @@ public final class LogSurvey {
     }
 
     /**
-     * Shows entries in the order in which they were written, superseded ones included, and trimmed ones that are still
-     * there. Ends where a start would cut the log, or where the damage begins.
+     * Visits entries in write order, including superseded entries and trimmed entries that are still on disk. Stops
+     * where startup would truncate the log, or where the damage starts.
      *
      * @param from lowest index
      * @param to highest index
-     * @throws StorageException if a file can't be read, or has changed since the survey
+     * @throws StorageException if a file cannot be read, or has changed since the survey
      */
     public void visitEntries(final long from, final long to, final EntryVisitor visitor) {
         for (final FileSurvey survey : surveys) {
@@ -264,7 +264,7 @@ public final class LogSurvey {
                 if (RecordKind.isEntry(record.kind()) && index >= from && index <= to) {
                     if (!record.isIntact(crc)) {
                         throw new DamagedLogException(files.name(file) + " at offset " + scan.offset() + ": entry "
-                                + index + " is not any more what it was a moment ago");
+                                + index + " changed while the log was being read");
                     }
                     visitor.onEntry(record, supersedings.isSuperseded(position, index));
                 }

@@ -18,15 +18,15 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Applies one record after the other to a {@link LogState}, or says why a record can't stand where it does. It knows the
- * place where the log ends so far, and what the records say about flushes.
+ * Applies records in order to a {@link LogState}, and rejects any record that is invalid at its position. Tracks the
+ * end of the log so far and the flush evidence in the records.
  */
 final class RecordReplay {
     private final StoredFiles files;
     private final LogOwner owner;
     private final StoredRecord stored;
     private final RecordObserver observer;
-    /** Whether closed files are verified: their indexes must be right. */
+    /** Whether closed files are being verified, in which case a wrong file index is an error. */
     private final boolean isVerification;
 
     private final LogState state = new LogState();
@@ -42,17 +42,17 @@ final class RecordReplay {
     private boolean closed;
     private boolean marked;
     private boolean isHardStateRead;
-    /** Whether the first file read is not the first one that the log ever had. */
+    /** Whether the first file read is not the log's original first file. */
     private boolean isBegunLate;
 
     private boolean isBeginKnown;
-    /** Whether a file was applied from its index, so that not every entry was seen. */
+    /** Whether a file was applied from its index, so that some entries were not seen. */
     private boolean hasTakenIndex;
 
     private boolean isEveryIndexRight = true;
     private long flushedBefore;
 
-    /** @param stored views the record that is applied next */
+    /** @param stored view of the record to apply next */
     RecordReplay(
             final StoredFiles files,
             final LogOwner owner,
@@ -70,14 +70,14 @@ final class RecordReplay {
     }
 
     /**
-     * Applies a whole record.
+     * Applies an intact record.
      *
-     * @param first whether it is the first one of its file
-     * @throws DamagedLogException if it can't stand there
+     * @param first whether this is the first record of its file
+     * @throws DamagedLogException if the record is invalid at this position
      */
     void apply(final int file, final long offset, final DirectBuffer bytes, final boolean first) {
         if (closed && !first) {
-            throw damaged(file, offset, "a record stands behind the file's index");
+            throw damaged(file, offset, "a record follows the file index");
         }
         final byte kind = record.kind();
         marked = false;
@@ -101,19 +101,19 @@ final class RecordReplay {
     private void applyEntry(final int file, final long offset) {
         final long index = record.index();
         if (index <= state.baseIndex() || index > nextIndex()) {
-            throw damaged(file, offset, "entry " + index + " stands there and leaves a gap");
+            throw damaged(file, offset, "entry " + index + " leaves a gap in the log");
         }
         if (!RecordKind.isLengthRight(record.kind(), record.payloadLength())) {
-            throw damaged(file, offset, "entry " + index + " has " + record.payloadLength() + " bytes, which can't be");
+            throw damaged(file, offset, "entry " + index + " has an invalid length of " + record.payloadLength() + " bytes");
         }
         if (index <= state.commitIndex()) {
             throw damaged(
                     file,
                     offset,
-                    "entry " + index + " is written anew, though " + state.commitIndex() + " was committed");
+                    "entry " + index + " is overwritten, although entry " + state.commitIndex() + " was committed");
         }
         if (record.term() < Math.max(1, state.terms().termAt(index - 1)) || record.term() > state.term()) {
-            throw damaged(file, offset, "entry " + index + " is of term " + record.term() + ", which can't be");
+            throw damaged(file, offset, "entry " + index + " has invalid term " + record.term());
         }
         state.entry(
                 record.kind(),
@@ -131,13 +131,13 @@ final class RecordReplay {
 
     private void applyHardState(final int file, final long offset, final DirectBuffer bytes) {
         if (bytes.capacity() != HardStateRecord.LENGTH) {
-            throw damaged(file, offset, "a hard state of " + bytes.capacity() + " bytes");
+            throw damaged(file, offset, "a hard state has an invalid length of " + bytes.capacity() + " bytes");
         }
         hardState.wrap(bytes);
         checkHardState(file, offset, hardState.term(), hardState.votedFor(), hardState.commitIndex());
         checkBlankness(file, offset, hardState.flags());
         if (hardState.flushedBefore() > RecordStream.position(file, offset)) {
-            throw damaged(file, offset, "a hard state testifies to what is behind it");
+            throw damaged(file, offset, "a hard state claims that later records were flushed");
         }
         flushedBefore = Math.max(flushedBefore, hardState.flushedBefore());
         marked = hardState.flushedBefore() >= end
@@ -148,7 +148,7 @@ final class RecordReplay {
         state.commit(hardState.commitIndex());
     }
 
-    /** Applies what a member may not be any more once a leader has brought it up to date. */
+    /** Applies the lost-entries and copy flags. Without either, a member that was up to date cannot be blank again. */
     private void checkBlankness(final int file, final long offset, final int flags) {
         isHardStateRead = true;
         if (HardStateRecord.hasLostEntries(flags)) {
@@ -164,14 +164,14 @@ final class RecordReplay {
     private void checkHardState(
             final int file, final long offset, final long term, final int votedFor, final long commitIndex) {
         if (term < state.term()) {
-            throw damaged(file, offset, "the term falls from " + state.term() + " to " + term);
+            throw damaged(file, offset, "the term decreases from " + state.term() + " to " + term);
         }
         if (term == state.term() && state.votedFor() != 0 && votedFor != state.votedFor()) {
             throw damaged(
                     file, offset, "the vote of term " + term + " changes from " + state.votedFor() + " to " + votedFor);
         }
         if (commitIndex < state.commitIndex() || commitIndex > state.lastIndex()) {
-            throw damaged(file, offset, "a commit watermark of " + commitIndex + ", which can't be");
+            throw damaged(file, offset, "invalid commit watermark " + commitIndex);
         }
     }
 
@@ -184,7 +184,7 @@ final class RecordReplay {
             throw damaged(
                     file,
                     offset,
-                    "the file's header goes on behind " + fileHeader.prevIndex() + "@" + fileHeader.prevTerm()
+                    "the file header continues after " + fileHeader.prevIndex() + "@" + fileHeader.prevTerm()
                             + ", but the last entry is " + state.lastIndex() + "@" + state.lastTerm());
         }
         final ClusterIdentity cluster = state.cluster();
@@ -193,10 +193,10 @@ final class RecordReplay {
                 && (fileHeader.clusterIdHigh() != cluster.high() || fileHeader.clusterIdLow() != cluster.low())) {
             throw new StorageException(files.name(file) + " belongs to cluster "
                     + ClusterIdentity.idText(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow())
-                    + ", but the files before it to cluster " + ClusterIdentity.idText(cluster.high(), cluster.low()));
+                    + ", but the earlier files belong to cluster " + ClusterIdentity.idText(cluster.high(), cluster.low()));
         }
         if (fileHeader.flushedBefore() > RecordStream.position(file, offset)) {
-            throw damaged(file, offset, "a file's header testifies to what is behind it");
+            throw damaged(file, offset, "the file header claims that later records were flushed");
         }
         flushedBefore = Math.max(flushedBefore, fileHeader.flushedBefore());
         state.fileHeader(fileHeader.term(), fileHeader.votedFor(), fileHeader.prevTimestampMs(), fileHeader.format());
@@ -214,46 +214,46 @@ final class RecordReplay {
     }
 
     /**
-     * Applies the record that says what the log before a file adds up to. Where all of that has been read, it must be
-     * the same.
+     * Applies a file's snapshot of the preceding log. If all preceding entries were read, the snapshot must match the
+     * replayed state.
      */
     void applyFileState(final int file, final long offset, final DirectBuffer bytes) {
         if (!fileState.wrap(bytes).isWellFormed() || !state.boundary().isOf(fileState)) {
-            throw damaged(file, offset, "what it says of the log before the file can't be");
+            throw damaged(file, offset, "the file's snapshot is invalid");
         }
         final boolean isWhole = !isBegunLate && !hasTakenIndex;
         state.commit(fileState.index());
         if (isWhole && !state.boundary().snapshot().agreesWith(fileState)) {
-            throw damaged(file, offset, "the log before the file is not what the file says of it");
+            throw damaged(file, offset, "the file's snapshot does not match the preceding log");
         }
         state.fileState(fileState, (int) offset);
         isBeginKnown |= fileState.index() == state.baseIndex();
     }
 
     /**
-     * Checks a file's first record, a whole one of kind {@code FILE_HEADER}. It must belong to this node and this file,
-     * and go on where the replay stands. Wraps {@link #fileHeader}.
+     * Checks a file's first record, an intact {@code FILE_HEADER}. It must belong to this node and this file, and
+     * continue from the last replayed record. Wraps {@link #fileHeader}.
      */
     void checkFileHeader(final int file, final long offset, final DirectBuffer bytes) {
         if (!stored.isHeader(bytes)) {
-            throw damaged(file, offset, "the file's header is none");
+            throw damaged(file, offset, "the file header is malformed");
         }
         stored.checkFormat(file, offset);
         owner.checkHeader(file, fileHeader);
         if (fileHeader.file() != file) {
-            throw damaged(file, offset, "the file's header is that of " + files.name(fileHeader.file()));
+            throw damaged(file, offset, "the file header belongs to " + files.name(fileHeader.file()));
         }
         if (state.entries().isEmpty() && fileHeader.prevPosition() != RecordStream.NONE) {
             if (fileHeader.format() == Level.FIRST) {
                 throw beginsLate(file, offset, fileHeader.prevIndex());
             }
-            // Only the end of the log says whether its begin was trimmed.
+            // Only the rest of the log can show whether the missing prefix was trimmed.
             isBegunLate = true;
             state.beginBehind(fileHeader.prevIndex(), fileHeader.prevTerm(), fileHeader.prevTimestampMs());
             lastPosition = fileHeader.prevPosition();
         }
         if (fileHeader.prevPosition() != lastPosition) {
-            throw damaged(file, offset, "the file's header does not go on behind the last record of the file before");
+            throw damaged(file, offset, "the file header does not follow the last record of the previous file");
         }
     }
 
@@ -264,7 +264,7 @@ final class RecordReplay {
         if (length == bytes.capacity() && isExpectedIndex(bytes, length)) {
             entries.indexWritten(RecordStream.position(file, offset));
         } else if (isVerification) {
-            throw damaged(file, offset, "the file's index is not that of its entries");
+            throw damaged(file, offset, "the file index does not match the file's entries");
         } else {
             isEveryIndexRight = false;
         }
@@ -279,26 +279,26 @@ final class RecordReplay {
                 && expectedView.compareTo(new UnsafeBuffer(expectedIndex, LogRecord.HEADER_LENGTH, payloadLength)) == 0;
     }
 
-    /** The failure of a log whose first files are gone, though they were not trimmed. */
+    /** Creates the exception for a log whose first files are missing although they were not trimmed. */
     DamagedLogException beginsLate(final int file, final long offset, final long missingUpTo) {
         isBeginKnown = false;
         return damaged(
                 file,
                 offset,
-                "the log does not begin there: the files with entries up to " + missingUpTo + " are missing");
+                "the start of the log is lost: the files with entries up to " + missingUpTo + " are missing");
     }
 
-    /** The last entry before damage; 0 if what is there is no begin of a log. */
+    /** Index of the last entry before the damage, or 0 if the files read are not a valid start of a log. */
     long soundIndex() {
         return isBegunLate && !isBeginKnown ? 0 : state.lastIndex();
     }
 
-    /** Whether the first file that was read says what the log before it added up to. */
+    /** Whether the first file read has a snapshot of the log before it. */
     boolean isBeginKnown() {
         return isBeginKnown;
     }
 
-    /** Notes that the newest file was applied from its index, which stands at this position. */
+    /** Records that the newest file was applied from its index, which is at the given position. */
     void onClosedFile(final long indexPosition, final int indexLength) {
         lastPosition = indexPosition;
         end = indexPosition + indexLength;
@@ -306,7 +306,7 @@ final class RecordReplay {
         hasTakenIndex = true;
     }
 
-    /** Notes that everything before a position had been flushed. */
+    /** Records that everything before the given position was flushed. */
     void onEvidence(final long before) {
         flushedBefore = Math.max(flushedBefore, before);
     }
@@ -315,22 +315,22 @@ final class RecordReplay {
         return state;
     }
 
-    /** Position of the last record applied; {@link RecordStream#NONE} if there is none. */
+    /** Position of the last applied record, or {@link RecordStream#NONE} if there is none. */
     long lastPosition() {
         return lastPosition;
     }
 
-    /** Where the last record applied ends, as a position; 0 if there is none. */
+    /** End position of the last applied record, or 0 if there is none. */
     long end() {
         return end;
     }
 
-    /** Whether the last record applied is a {@code FILE_INDEX}, behind which only a new file may begin. */
+    /** Whether the last applied record is a {@code FILE_INDEX}, so that the next record must be in a new file. */
     boolean isClosed() {
         return closed;
     }
 
-    /** Whether the last record applied is a mark, and everything before it had been flushed when it was written. */
+    /** Whether the last applied record is a mark that was written when everything before it was flushed. */
     boolean isMarked() {
         return marked;
     }
@@ -339,12 +339,12 @@ final class RecordReplay {
         return isHardStateRead;
     }
 
-    /** Whether each {@code FILE_INDEX} applied is that of its file's entries. */
+    /** Whether every applied {@code FILE_INDEX} matches its file's entries. */
     boolean isEveryIndexRight() {
         return isEveryIndexRight;
     }
 
-    /** The position before which everything had been flushed, by all that was read. */
+    /** The position before which everything was flushed, according to the records read so far. */
     long flushedBefore() {
         return flushedBefore;
     }
@@ -353,7 +353,7 @@ final class RecordReplay {
         return state.lastIndex() + 1;
     }
 
-    /** The failure at a record that no crash explains. */
+    /** Creates the exception for an invalid record that a crash cannot explain. */
     DamagedLogException damaged(final int file, final long offset, final String what) {
         return new DamagedLogException(
                 files.name(file) + " at offset " + offset + " is damaged at entry " + nextIndex() + ": " + what,

@@ -15,47 +15,49 @@ import io.quorumlog.log.recovery.StoredFiles.Found;
 import java.util.Arrays;
 
 /**
- * Reads a stopped log, and says what it holds: from end to end, every file, every checksum, every record against those
- * before it. Most starts read only the newest files so. Nothing is changed; what must be cut is in the result.
+ * Rebuilds the state of an offline log. A full recovery reads every file, verifies every checksum, and checks every
+ * record against its predecessors; most startups do this only for the newest files. Recovery changes nothing: the
+ * result says what must be discarded.
  *
- * <p>The question that it answers is <em>torn or damaged?</em> A crash loses what was not flushed, in any pattern: a
- * page written late leaves a hole of zeros, or half a record, before pages that were written early. Nothing of that was
- * ever acknowledged, so it is cut off, from the first hole on, whatever looks whole behind it. But a hole may also be
- * rot, or a file that somebody cut: then acknowledged entries are gone or stand behind it, and a node that went on
- * without them would vote as if it had never had them, which destroys what a majority holds (mistake 21). A start must
- * not take one for the other, and a prefix alone does not tell.
+ * <p>The central question is <em>torn or damaged?</em> A crash can lose unflushed data in any pattern: a page that was
+ * not written back leaves zeros or half a record in front of pages that were. None of that data was acknowledged, so
+ * everything from the first hole on is discarded, even if it looks intact. But a hole may also be bit rot or an
+ * externally truncated file. Acknowledged entries are then lost or lie after the hole, and a node that continued
+ * without them would vote as if it had never had them, which can destroy committed entries (mistake 21). Startup must
+ * not confuse the two cases, and the intact prefix alone cannot distinguish them.
  *
  * <ol>
- *   <li>While it runs, a node writes <em>evidence</em> into hard states and file headers: a position before which
- *       everything had been flushed ({@link HardStateRecord}).
- *   <li>Recovery replays to the first hole: a wrong checksum, bytes that are no record, or a file that ends before the
- *       record that the next file's header says it ends with.
- *   <li>Then it looks for evidence behind the hole, in this file and all later ones. If any covers the hole, what was
- *       flushed is gone: {@link DamagedLogException}, naming file, offset and index. Otherwise the rest is a torn tail.
+ *   <li>A running node writes <em>evidence</em> into hard states and file headers: a position before which everything
+ *       was flushed ({@code HardStateRecord}).
+ *   <li>Recovery replays up to the first hole: a checksum mismatch, bytes that are not a record, or a file that ends
+ *       before the last record named by the next file's header.
+ *   <li>Recovery then searches for evidence after the hole, in the same file and all later files. If any evidence
+ *       covers the hole, flushed data was lost, and recovery throws a {@link DamagedLogException} with the file, offset
+ *       and index. Otherwise the rest is a torn tail.
  * </ol>
  *
- * <p>What is whole but can't have been written by this program in this order (an index that leaves a gap, a term or a
- * committed entry taken back, a missing file) is damage wherever it stands: no crash does that. The last record of all
- * has no evidence behind it; so a log that becomes idle writes a mark, and then only that mark can be lost unseen. And
- * all that a newest file says is lost with it; so there is a {@linkplain StoredFiles#flushedBefore() note} beside the
- * files.
+ * <p>Intact records that the log could not have written in that order (an index gap, a decreasing term, an overwritten
+ * committed entry, a missing file) are always damage, because no crash causes them. The very last record has no
+ * evidence after it, so an idle log writes a mark, and then only that mark can be lost undetected. Evidence in the
+ * newest file is lost with that file, so a separate {@linkplain StoredFiles#flushedBefore() flush marker} is kept as
+ * well.
  *
- * <p>Damage says where it begins, so that whoever owns the files may
- * {@linkplain RecoveredLog#withLostEntries cut there}.
+ * <p>The exception reports where the damage starts, so that the owner of the files can
+ * {@linkplain RecoveredLog#withLostEntries truncate there}.
  *
- * <p>A {@code FILE_INDEX} is compared with what the scan found, byte for byte; one that differs is not used, and the
- * table is kept in memory instead.
+ * <p>Each {@code FILE_INDEX} is compared byte for byte with the result of the scan. If it differs, it is ignored and
+ * the table stays in memory.
  *
- * <p>A start that {@linkplain #recover(StoredFiles, NodeIdentity, int) reads the newest files only} takes what the
- * older ones hold from their indexes, so that it hardly takes longer with a longer log; they are
- * {@linkplain #verify verified} while the node runs. It trusts them only where evidence says that all of them had been
- * flushed, so that no crash can have torn them, and where headers and indexes, checksums and all, fit one another.
- * Wherever anything does not, it reads everything, and what this says is what counts.
+ * <p>A startup that {@linkplain #recover(StoredFiles, NodeIdentity, int) reads only the newest files} loads the older
+ * ones from their indexes, so startup time barely grows with the log. Those files are {@linkplain #verify verified}
+ * while the node runs. They are trusted only if there is evidence that they were fully flushed, so that no crash can
+ * have torn them, and if their headers and indexes are intact and consistent. Otherwise recovery reads the whole log,
+ * and that result is authoritative.
  */
 public final class Recovery {
     /**
-     * Fewest files to read. A file behind the unread ones must say that these had been flushed, and the newest file may
-     * be torn.
+     * Minimum number of files to read. A file after the unread ones must prove that they were flushed, and the newest
+     * file may be torn.
      */
     private static final int FEWEST_READ = 2;
 
@@ -63,15 +65,15 @@ public final class Recovery {
 
     private final StoredFiles files;
     private final int[] foundNumbers;
-    /** Whether the first file says that the log begins anew with it. */
+    /** Whether the first file resets the log to a snapshot. */
     private final boolean isBegunAnew;
     /** Numbers of the files before the first gap. */
     private final int[] numbers;
-    /** How many of the newest files are read; at least {@link #FEWEST_READ}. */
+    /** How many of the newest files are read; at least {@link #MIN_FILES_READ}. */
     private final int filesRead;
-    /** Whether closed files are {@linkplain #verify verified}: nothing in them may be torn. */
+    /** Whether closed files are being {@linkplain #verify verified}, in which case no torn tail is allowed. */
     private final boolean isVerification;
-    /** Whether the end was cut off for damage, and with it perhaps what trimmed the log's first entries. */
+    /** Whether a damaged tail was removed, possibly including the entry that trimmed the start of the log. */
     private final boolean isCut;
 
     private final StoredRecord stored;
@@ -85,7 +87,7 @@ public final class Recovery {
             final RecordObserver observer,
             final int filesRead,
             final boolean isVerification,
-            final boolean isBegunAnew,
+            final boolean isReset,
             final boolean isCut) {
         if (filesRead < FEWEST_READ) {
             throw new IllegalArgumentException("filesRead=" + filesRead);
@@ -94,7 +96,7 @@ public final class Recovery {
         this.foundNumbers = foundNumbers;
         this.filesRead = filesRead;
         this.isVerification = isVerification;
-        this.isBegunAnew = isBegunAnew;
+        this.isBegunAnew = isReset;
         this.isCut = isCut;
         int together = Math.min(1, foundNumbers.length);
         while (together < foundNumbers.length && foundNumbers[together] == foundNumbers[together - 1] + 1) {
@@ -110,48 +112,47 @@ public final class Recovery {
     /**
      * Reads the whole log.
      *
-     * @throws DamagedLogException if records that had been flushed are missing or damaged
-     * @throws StorageException if the log can't be read, or is another node's, another cluster's or a newer version's
+     * @throws DamagedLogException if flushed records are missing or damaged
+     * @throws StorageException if the log is unreadable, or is from another node, another cluster or a newer version
      */
     public static RecoveredLog recover(final StoredFiles files, final NodeIdentity identity) {
         return recover(files, identity, RecordObserver.NONE);
     }
 
     /**
-     * Reads the newest files, and takes the entries of the older files from the indexes at their ends. If that might
-     * give another result, reads the whole log. The files that were not read are to be {@linkplain #verify verified}
-     * later.
+     * Reads the newest files, and loads the older files from their indexes. Reads the whole log if the result might
+     * differ. The caller must {@linkplain #verify verify} the unread files later.
      *
      * @param filesRead how many of the newest files to read; at least 2
-     * @return a log whose report tells how many files were not read
-     * @throws DamagedLogException if records that had been flushed are missing or damaged
-     * @throws StorageException if the log can't be read, or is another node's, another cluster's or a newer version's
+     * @return a log whose report gives the number of unread files
+     * @throws DamagedLogException if flushed records are missing or damaged
+     * @throws StorageException if the log is unreadable, or is from another node, another cluster or a newer version
      */
     public static RecoveredLog recover(final StoredFiles files, final NodeIdentity identity, final int filesRead) {
         try {
             return recover(files, identity, RecordObserver.NONE, filesRead, false);
         } catch (final DamagedLogException e) {
-            // Only a read of the whole log finds where the damage begins.
+            // Only a full read finds where the damage starts.
             return recover(files, identity);
         }
     }
 
     /**
-     * Reads a whole log whose damaged end was cut off, and that has not said so yet.
+     * Reads a whole log whose damaged tail has been removed, but which has not recorded that loss yet.
      *
-     * @throws DamagedLogException if more is missing or damaged
-     * @throws StorageException if the log can't be read, or is another node's, another cluster's or a newer version's
+     * @throws DamagedLogException if further records are missing or damaged
+     * @throws StorageException if the log is unreadable, or is from another node, another cluster or a newer version
      */
     public static RecoveredLog recoverCut(final StoredFiles files, final NodeIdentity identity) {
         return recover(files, identity, RecordObserver.NONE, ALL, true);
     }
 
     /**
-     * Verifies the closed files that a start did not read.
+     * Verifies the closed files that startup did not read.
      *
-     * @param count how many of the files, the oldest
-     * @throws DamagedLogException if they are not what was written
-     * @throws StorageException if they can't be read
+     * @param count how many of the oldest files to verify
+     * @throws DamagedLogException if they are damaged
+     * @throws StorageException if they cannot be read
      */
     public static void verify(final StoredFiles files, final int count, final NodeIdentity identity) {
         final int[] oldest = Arrays.copyOf(files.numbers(), count);
@@ -159,13 +160,13 @@ public final class Recovery {
     }
 
     /**
-     * Whether a log, whosever it is, holds nothing that its node could have promised: no entry, no vote, no term. A
-     * node leaves such a log that has reached no majority since its first start.
+     * Whether a log, regardless of its owner, holds no entry, vote or term that another member could rely on. A node
+     * leaves such a log if it has never reached a majority.
      */
     public static boolean isUnused(final StoredFiles files) {
         try {
             final RecoveredLog found = recover(files, null, RecordObserver.NONE);
-            // Entries and votes are of terms above 0, and a term never falls. A torn end may have held some.
+            // Entries and votes have terms above 0, and the term never decreases. A torn tail may have held some.
             return found.report().term() == 0 && !found.needsRepair() && !found.hasLostEntries();
         } catch (final DamagedLogException e) {
             return false;
@@ -173,9 +174,9 @@ public final class Recovery {
     }
 
     /**
-     * Reads the whole log, and shows each record to an observer.
+     * Reads the whole log, and passes each record to an observer.
      *
-     * @param identity whose log it must be; null for any
+     * @param identity the expected owner, or null to accept any
      */
     static RecoveredLog recover(final StoredFiles files, final NodeIdentity identity, final RecordObserver observer) {
         return recover(files, identity, observer, ALL, false);
@@ -188,32 +189,32 @@ public final class Recovery {
             final int filesRead,
             final boolean isCut) {
         final int[] found = files.numbers();
-        final LogStart begin = LogStart.find(files, found, filesRead);
-        if (begin.file() > 0) {
-            final int[] kept = Arrays.copyOfRange(found, begin.file(), found.length);
+        final LogStart start = LogStart.find(files, found, filesRead);
+        if (start.file() > 0) {
+            final int[] kept = Arrays.copyOfRange(found, start.file(), found.length);
             final Recovery late =
-                    new Recovery(files, kept, identity, observer, filesRead, false, begin.isAnew(), isCut);
+                    new Recovery(files, kept, identity, observer, filesRead, false, start.isAnew(), isCut);
             try {
                 final RecoveredLog recovered = late.run();
-                // An empty file behind a gap does not say that the files before the gap were to go.
+                // An empty file after a gap does not prove that the files before the gap were awaiting deletion.
                 if (!recovered.isEmpty()) {
                     return recovered;
                 }
             } catch (final DamagedLogException e) {
-                if (begin.isAnew() || late.isBeginTrimmed(e.position())) {
+                if (start.isAnew() || late.isBeginTrimmed(e.position())) {
                     throw e;
                 }
-                // The log has no trimmed begin, but lacks a file.
+                // The start of the log was not trimmed: a file is missing.
             }
         }
         return new Recovery(
-                        files, found, identity, observer, filesRead, false, begin.isAnew() && begin.file() == 0, isCut)
+                        files, found, identity, observer, filesRead, false, start.isAnew() && start.file() == 0, isCut)
                 .run();
     }
 
     /**
-     * Whether the log says itself that the entries before its first file are trimmed. Where its end was lost, that may
-     * have stood there.
+     * Whether the log itself shows that the entries before its first file are trimmed. If its tail was lost, the trim
+     * entry may have been in that tail.
      */
     private boolean isBeginTrimmed() {
         final LogState state = replay.state();
@@ -221,7 +222,7 @@ public final class Recovery {
                 && (isCut || state.hasLostEntries() || state.trimmedBefore().value() > state.baseIndex());
     }
 
-    /** Like {@link #isBeginTrimmed()}, of a log that is damaged at a position: what says so may stand behind that. */
+    /** Like {@link #isPrefixTrimmed()}, for a damaged log, where the trim entry may come after the damage. */
     private boolean isBeginTrimmed(final long damage) {
         if (!replay.isBeginKnown() || isBeginTrimmed()) {
             return replay.isBeginKnown();
@@ -255,8 +256,8 @@ public final class Recovery {
         try {
             return read();
         } catch (final DamagedLogException e) {
-            final boolean isBeginSound = replay.state().baseIndex() == 0 || isBegunAnew || isBeginTrimmed(e.position());
-            throw isBeginSound ? e : new DamagedLogException(e.getMessage(), e.position(), 0);
+            final boolean isStartValid = replay.state().baseIndex() == 0 || isBegunAnew || isBeginTrimmed(e.position());
+            throw isStartValid ? e : new DamagedLogException(e.getMessage(), e.position(), 0);
         }
     }
 
@@ -267,8 +268,8 @@ public final class Recovery {
             whole = replay(i);
         }
         if (unread > 0 && !replay.isHardStateRead()) {
-            // In files of the first format, only hard states say whether the member is blank.
-            throw replay.damaged(numbers[unread], 0, "no hard state behind it");
+            // In format 1 files, only hard states record whether the member is blank.
+            throw replay.damaged(numbers[unread], 0, "no hard state follows");
         }
         final LogState state = replay.state();
         if (numbers.length < foundNumbers.length) {
@@ -305,7 +306,7 @@ public final class Recovery {
                         tornTail.repair()));
     }
 
-    /** Takes the oldest files from their indexes where that may be, and returns how many. */
+    /** Loads the oldest files from their indexes where that is safe, and returns their number. */
     private int takeUnread() {
         if (filesRead == ALL) {
             return 0;
@@ -321,7 +322,7 @@ public final class Recovery {
     /**
      * Applies a file's records.
      *
-     * @return false if a torn tail begins in it, or it is dropped
+     * @return false if a torn tail starts in the file, or the file is dropped
      */
     private boolean replay(final int file) {
         final int number = numbers[file];
@@ -334,14 +335,14 @@ public final class Recovery {
                     return isEndWhole(file, first, offset);
                 }
                 if (found == Found.BROKEN) {
-                    return tear(file, scan, offset, first, "no record stands there");
+                    return tear(file, scan, offset, first, "there is no valid record");
                 }
                 if (!stored.isIntact(scan.record())) {
                     return tear(file, scan, offset, first, "the checksum is wrong");
                 }
                 stored.checkVersion(number, offset);
                 if (first && stored.record().kind() != RecordKind.FILE_HEADER) {
-                    return tear(file, scan, offset, true, "the file's header is not there");
+                    return tear(file, scan, offset, true, "the file header is missing");
                 }
                 if (first
                         && file > 0
@@ -359,10 +360,10 @@ public final class Recovery {
     }
 
     /**
-     * Checks a file that ends cleanly, in zeros or its end mark: records may still be missing at its end. The next
-     * file's header says where this file's last record begins.
+     * Checks a file that ends cleanly, with zeros or its end marker. Records may still be missing at its end; the next
+     * file's header gives the position of this file's last record.
      *
-     * @return false if this file or later ones are dropped
+     * @return false if this file or later files are dropped
      */
     private boolean isEndWhole(final int file, final boolean empty, final long offset) {
         if (file + 1 == numbers.length) {
@@ -399,31 +400,31 @@ public final class Recovery {
     }
 
     /**
-     * Drops a file with which the log was about to begin anew, when not all that belongs to that reached the disk. The
-     * member has told nobody of it.
+     * Drops a file that was to reset the log to a snapshot but did not fully reach the disk. The member has not
+     * acknowledged that snapshot.
      *
      * @return false, for {@link #replay}
      */
     private boolean tearAnew(final int file, final StoredFiles.Scan scan) {
         if (LogStart.beginsAnew(files, numbers[file], stored)) {
-            // Among the newest files no such begin was found. A read of the whole log finds it.
-            throw replay.damaged(numbers[file], 0, "the log begins anew there");
+            // The search of the newest files missed this reset. A full read finds it.
+            throw replay.damaged(numbers[file], 0, "the log is reset to a snapshot there");
         }
         while (stored.isNextIntact(scan)) {
-            // To the hole.
+            // Advance to the hole.
         }
-        return tear(file, scan, scan.offset(), true, "what the log was to begin with is not there");
+        return tear(file, scan, scan.offset(), true, "the snapshot that resets the log is missing");
     }
 
-    /** Whether the last file that is read is the last one of the log. */
+    /** Whether the last file being read is the log's last file. */
     private boolean isWholeLog() {
         return !isVerification && numbers.length == foundNumbers.length;
     }
 
     /**
-     * Whether the next file goes on where this one ends: its header must not name a record behind the one replayed
-     * last. If there is no whole header, this file must end with its index, so that only the header is missing. Any
-     * other fault of the header shows when its file is replayed.
+     * Whether the next file continues where this one ends: its header must not point past the last replayed record. If
+     * it has no intact header, this file must end with its index, so that only the header is missing. Any other problem
+     * with the header is detected when that file is replayed.
      */
     private boolean nextFileFollows(final int next) {
         try (StoredFiles.Scan scan = files.scan(numbers[next])) {

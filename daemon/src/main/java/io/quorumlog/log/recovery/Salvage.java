@@ -11,10 +11,9 @@ import io.quorumlog.log.format.StorageException;
 import io.quorumlog.state.FileStateRecord;
 
 /**
- * Shows the entries that are left of a damaged log, for a person who has no other copy. {@link Recovery} ends where the
- * damage begins. This goes on behind it: over broken records, files that can't be read, and files that are missing. It
- * knows of no rule but the checksum of each record, so a log that is whole is read by {@link LogSurvey}. Entries that are
- * trimmed are no gap.
+ * Extracts the remaining entries of a damaged log, for an operator who has no other copy. Unlike {@link Recovery}, it
+ * continues past the damage, skipping broken records, unreadable files and missing files. It checks only each record's
+ * checksum, so use {@link LogSurvey} for an intact log. Trimmed entries are not reported as a gap.
  */
 public final class Salvage {
     private final StoredFiles files;
@@ -23,15 +22,15 @@ public final class Salvage {
     private final Crc32c crc = new Crc32c();
     private final FileHeaderRecord header = new FileHeaderRecord();
     private final FileStateRecord fileState = new FileStateRecord();
-    private long last; // index of the entry before
+    private long last; // index of the previous entry
     private long trimmedBefore;
 
-    /** Receives what is left, in the order in which it was written. */
+    /** Receives the remaining entries in write order. */
     public interface Visitor {
-        /** @param entry valid until this returns */
+        /** @param entry valid only during this call */
         void onEntry(LogRecord entry, boolean superseded);
 
-        /** Nothing is left of the entries with these indexes. */
+        /** Called for a range of indexes whose entries are lost. */
         void onGap(long from, long to);
     }
 
@@ -77,8 +76,8 @@ public final class Salvage {
         for (final int file : files.numbers()) {
             try (StoredFiles.Scan scan = files.scan(file)) {
                 read(file, scan, reader);
-            } catch (final StorageException canNotBeReadOn) {
-                // What it held shows as a gap.
+            } catch (final StorageException unreadable) {
+                // The file's unread entries are reported as a gap.
             }
         }
     }
@@ -98,7 +97,7 @@ public final class Salvage {
         }
     }
 
-    /** The index below which all entries are gone, by the record; 0 if it says nothing of that. */
+    /** The index below which all entries are deleted according to the current record, or 0 if it does not say. */
     private long trimmedBefore() {
         return switch (record.kind()) {
             case RecordKind.TRIM ->

@@ -3,12 +3,12 @@ package io.quorumlog.log.recovery;
 import org.agrona.DirectBuffer;
 
 /**
- * The files of a log, as {@link Recovery} reads them. A stopped log is read before anything else trusts or changes its
- * files. Of a log in use, only files that no longer change are read ({@link Recovery#verify}). Reading errors are
- * {@link StorageException}s.
+ * The files of a log, as {@link Recovery} reads them. An offline log is read before anything else trusts or changes its
+ * files. While a log is in use, only files that no longer change are read ({@link Recovery#verify}). Read errors throw
+ * {@code StorageException}.
  */
 public interface StoredFiles {
-    /** Name of the file that holds {@link #flushedBefore()}, for messages. */
+    /** Name of the flush marker file, which holds {@link #flushedBefore()}, for messages. */
     String NOTE_NAME = "FLUSHED";
 
     /** The files' numbers, ascending. */
@@ -18,52 +18,51 @@ public interface StoredFiles {
     String name(int file);
 
     /**
-     * Whether a file begins with bytes that neither the store writes nor a crash leaves. Such a file is another
-     * program's, or destroyed.
+     * Whether a file starts with bytes that neither the store nor a crash can produce. Such a file belongs to another
+     * application or has been destroyed.
      */
     boolean isForeign(int file);
 
     /**
-     * The position that is noted beside the files ({@link RecordStream#noteFlushed}): all records before it had been
-     * flushed. It may lag behind what was flushed, but is never ahead of it. 0 if nothing is noted.
+     * The position in the flush marker ({@code RecordStream.noteFlushed}), or 0 if there is none. All records before it
+     * were flushed. It may lag behind the real flush position, but is never ahead of it.
      */
     long flushedBefore();
 
-    /** Begins to read a file from its first record. */
+    /** Starts a scan at a file's first record. */
     Scan scan(int file);
 
-    /** Begins to read a file at an offset, which is counted as in a position. Any bytes may stand there. */
+    /** Starts a scan at an offset, counted as in a position. The offset need not be the start of a record. */
     Scan scan(int file, long offset);
 
     /** One pass over a file. */
     interface Scan extends AutoCloseable {
         /**
-         * Moves on, and says what comes next: a record whose length fits (its checksum has not been checked), the clean
-         * end of what was written (only zeros follow, or the file's end mark), or bytes that are neither.
+         * Advances and reports what follows: a record with a valid length (its checksum is not verified), the clean end
+         * of the data (only zeros or the file's end marker follow), or bytes that are neither.
          */
         Found next();
 
         /**
-         * Looks behind {@code offset} for the next place where a record could begin, and tries each aligned offset. It
-         * is called after {@link Found#BROKEN}, or after a record whose checksum is wrong. Returns {@link Found#RECORD}
-         * or {@link Found#END}.
+         * Tries each aligned offset after {@code offset} to find the next possible record. Called after
+         * {@link Found#BROKEN} or a checksum mismatch. Returns {@link Found#RECORD} or {@link Found#END}.
          */
         Found resync(long offset);
 
         /**
-         * Offset in the file, counted as in a position, of what was found last. At the end it is where the next record
-         * would begin. If a {@link #resync} came to the end, that is behind the last byte that is not zero.
+         * File offset of the last result, counted as in a position. At the end of the data, this is where the next
+         * record would start; if {@link #resync} reached the end, it is after the last non-zero byte.
          */
         long offset();
 
-        /** The record found; valid until the scan moves. */
+        /** The current record, valid until the scan advances. */
         DirectBuffer record();
 
         @Override
         void close();
     }
 
-    /** What stands at a place in a file. */
+    /** What a scan found at an offset. */
     enum Found {
         RECORD,
         END,

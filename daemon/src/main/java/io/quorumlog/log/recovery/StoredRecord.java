@@ -9,8 +9,8 @@ import io.quorumlog.log.format.StorageException;
 import org.agrona.DirectBuffer;
 
 /**
- * The record of a file that recovery looks at. This class tells whether the record is whole, whether this program can
- * read its version, and what it says about flushes.
+ * The record that recovery is currently examining. Tells whether the record is intact, whether its version is
+ * supported, and what flush evidence it carries.
  */
 final class StoredRecord {
     private final StoredFiles files;
@@ -23,33 +23,33 @@ final class StoredRecord {
         this.files = files;
     }
 
-    /** The record of the last {@link #isIntact}. */
+    /** The record wrapped by the last call to {@link #isIntact}. */
     LogRecord record() {
         return record;
     }
 
-    /** A hard state, once it has been wrapped. */
+    /** The hard state view, valid once it has been wrapped. */
     HardStateRecord hardState() {
         return hardState;
     }
 
-    /** The header of the last {@link #isHeader}. */
+    /** The header wrapped by the last call to {@link #isHeader}. */
     FileHeaderRecord fileHeader() {
         return fileHeader;
     }
 
-    /** Whether the bytes are a whole record with the right checksum. Wraps {@link #record}. */
+    /** Whether the bytes are a complete record with a valid checksum. Wraps {@link #record}. */
     boolean isIntact(final DirectBuffer bytes) {
         return bytes.capacity() >= LogRecord.HEADER_LENGTH
                 && record.wrap(bytes, 0, bytes.capacity()).isIntact(crc);
     }
 
-    /** Moves a scan on, and says whether a whole record follows. Wraps {@link #record}. */
+    /** Advances the scan and returns whether it found an intact record. Wraps {@link #record}. */
     boolean isNextIntact(final StoredFiles.Scan scan) {
         return scan.next() == StoredFiles.Found.RECORD && isIntact(scan.record());
     }
 
-    /** Whether the bytes begin like a record of a known kind. This spares checksums over noise. */
+    /** Whether the bytes start like a record of a known kind. Avoids computing checksums over garbage. */
     static boolean isKnownKind(final DirectBuffer bytes) {
         if (bytes.capacity() < LogRecord.HEADER_LENGTH) {
             return false;
@@ -58,7 +58,7 @@ final class StoredRecord {
         return RecordKind.isEntry(kind) || kind >= RecordKind.HARD_STATE && kind <= RecordKind.LAST_OWN_KIND;
     }
 
-    /** Whether the bytes are a file's header, of our format or a newer one. Wraps {@link #fileHeader}. */
+    /** Whether the bytes are a file header in a supported or newer format. Wraps {@link #fileHeader}. */
     boolean isHeader(final DirectBuffer bytes) {
         if (bytes.capacity() < FileHeaderRecord.FILE_OFFSET
                 || bytes.getByte(LogRecord.KIND_OFFSET) != RecordKind.FILE_HEADER) {
@@ -70,8 +70,8 @@ final class StoredRecord {
     }
 
     /**
-     * The position before which everything had been flushed, by what the record says; 0 if it says nothing. The record
-     * has been found whole.
+     * Returns the position before which everything was flushed according to the record, or 0 if the record carries no
+     * evidence. The record must be intact.
      */
     long evidence(final DirectBuffer bytes) {
         if (record.kind() == RecordKind.HARD_STATE && bytes.capacity() == HardStateRecord.LENGTH) {
@@ -83,7 +83,7 @@ final class StoredRecord {
         return isReadable ? fileHeader.flushedBefore() : 0;
     }
 
-    /** @throws StorageException if the record is of a newer version than ours */
+    /** @throws StorageException if the record's version is newer than supported */
     void checkVersion(final int file, final long offset) {
         final byte version = record.version();
         if (version > LogRecord.VERSION) {
@@ -91,16 +91,16 @@ final class StoredRecord {
         }
     }
 
-    /** @throws StorageException if the header is of a newer format than ours */
+    /** @throws StorageException if the header's format is newer than supported */
     void checkFormat(final int file, final long offset) {
         if (fileHeader.format() > FileHeaderRecord.NEWEST_FORMAT) {
             throw newer(file, offset, "format " + fileHeader.format());
         }
     }
 
-    /** The failure at a record that is not damaged, but written by a newer version. */
+    /** Creates the exception for an intact record that was written by a newer version. */
     StorageException newer(final int file, final long offset, final String what) {
         return new StorageException(files.name(file) + " at offset " + offset + " has " + what
-                + ": it was written by a newer version; start that one");
+                + ": it was written by a newer version; run that version");
     }
 }

@@ -3,19 +3,19 @@ package io.quorumlog.log.recovery;
 import java.util.Arrays;
 
 /**
- * Tells which entries of a stream were superseded by later ones. The whole stream has to be added first. Memory grows
- * with the conflicts, about one an election. One thread.
+ * Determines which entries of a stream were superseded by later ones. The whole stream must be added before the first
+ * query. Memory grows with the number of conflicts, about one per election. Single-threaded.
  */
 final class SupersededEntries {
-    /** Positions, rising, of the superseding entries that no later one supersedes. */
+    /** Ascending positions of the entries that truncated the log and were not superseded themselves. */
     private long[] positions = new long[16];
 
-    /** Indexes of the same entries, rising too. */
+    /** Indexes of the same entries, also ascending. */
     private long[] indexes = new long[16];
 
     private int size;
 
-    /** Adds an entry that supersedes all entries from {@code index} on. It is behind all those added before. */
+    /** Adds an entry that truncates the log from {@code index} on. Entries must be added in stream order. */
     void add(final long position, final long index) {
         while (size > 0 && indexes[size - 1] >= index) {
             size--;
@@ -28,11 +28,11 @@ final class SupersededEntries {
         indexes[size++] = index;
     }
 
-    /** Whether the entry at a position is superseded by one behind it. */
+    /** Whether the entry at this position is superseded by a later one. */
     boolean isSuperseded(final long position, final long index) {
         final int found = Arrays.binarySearch(positions, 0, size, position + 1);
         final int next = found >= 0 ? found : -found - 1;
-        // The next superseding entry has the lowest index of all that stand behind this position.
+        // Of all truncating entries after this position, the next one has the lowest index.
         return next < size && indexes[next] <= index;
     }
 }

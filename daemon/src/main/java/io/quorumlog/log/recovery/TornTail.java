@@ -5,8 +5,8 @@ import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.RecordStream;
 
 /**
- * Answers <em>torn or damaged?</em> at a hole in the log, and notes what is to be cut off where it is torn
- * ({@link Recovery}).
+ * Decides whether a hole in the log is a torn tail or damage, and records what to discard if it is a torn tail. See
+ * {@link Recovery}.
  */
 final class TornTail {
     private final StoredFiles files;
@@ -29,11 +29,11 @@ final class TornTail {
     }
 
     /**
-     * Cuts the log off where no whole record stands. If evidence says that the hole had been flushed, throws
-     * {@link DamagedLogException} instead.
+     * Ends the log at an offset that has no intact record. Throws {@link DamagedLogException} instead if there is
+     * evidence that the hole was flushed.
      *
-     * @param scan stands at the hole
-     * @param first whether it is where the file's first record should be
+     * @param scan positioned at the hole
+     * @param first whether the hole is where the file's first record should be
      */
     void tear(final int file, final StoredFiles.Scan scan, final long offset, final boolean first, final String what) {
         final int number = numbers[file];
@@ -48,10 +48,10 @@ final class TornTail {
                 offset,
                 first,
                 "torn tail of " + tornBytes + " bytes in " + files.name(number) + " at offset " + offset + " (" + what
-                        + ") cut off behind index " + replay.state().lastIndex());
+                        + ") truncated after index " + replay.state().lastIndex());
     }
 
-    /** Like {@link #tear}, for a file that ends cleanly before the record with which the next file's header goes on. */
+    /** Like {@link #tear}, for a file that ends cleanly before the last record named by the next file's header. */
     void tearAtEnd(final int file, final long offset, final boolean empty) {
         final String what = "the file ends there";
         final long hole = RecordStream.position(numbers[file], offset);
@@ -62,7 +62,7 @@ final class TornTail {
                 file,
                 offset,
                 empty,
-                "torn tail: " + files.name(numbers[file]) + " ends at offset " + offset + ", cut off behind index "
+                "torn tail: " + files.name(numbers[file]) + " ends at offset " + offset + ", truncated after index "
                         + replay.state().lastIndex());
     }
 
@@ -76,27 +76,27 @@ final class TornTail {
         }
     }
 
-    /** @param witness where evidence was found that the hole had been flushed; null if there is none */
+    /** @param witness where evidence was found that the hole was flushed, or null if there is none */
     private void checkFlushed(final long hole, final String what, final String witness) {
         if (witness != null) {
             throw new DamagedLogException(
                     files.name(RecordStream.file(hole)) + " at offset " + RecordStream.offset(hole)
-                            + " is damaged: entry " + replay.nextIndex() + " was expected there or behind, but " + what
+                            + " is damaged: entry " + replay.nextIndex() + " was expected there or later, but " + what
                             + "; "
-                            + witness + " shows that it had been on disk",
+                            + witness + " shows that it had been flushed",
                     hole,
                     replay.soundIndex());
         }
     }
 
-    /** Refuses to drop a whole file that does not begin like one of ours. */
+    /** Refuses to drop a whole file that does not start like a log file. */
     private void checkForeign(final int file, final boolean isDropped) {
         if (isDropped && files.isForeign(numbers[file])) {
-            throw replay.damaged(numbers[file], 0, "the file does not begin like one of a log");
+            throw replay.damaged(numbers[file], 0, "the file does not start like a log file");
         }
     }
 
-    /** Notes what is not kept: the file's end, or all of it, and all later files. */
+    /** Records what to discard: the file's tail or the whole file, and all later files. */
     private void drop(final int file, final long offset, final boolean all, final String why) {
         final int from = all ? file : file + 1;
         filesToDelete = new int[numbers.length - from];
@@ -109,12 +109,12 @@ final class TornTail {
         }
         final StringBuilder text = new StringBuilder(why);
         for (int later = file + 1; later < numbers.length; later++) {
-            text.append(later == file + 1 ? ", with " : ", ").append(files.name(numbers[later]));
+            text.append(later == file + 1 ? ", along with " : ", ").append(files.name(numbers[later]));
         }
         repair = text.toString();
     }
 
-    /** The file whose end is to be cut off; {@link RecoveredLog#NO_FILE} if none. */
+    /** The file to truncate, or {@link RecoveredLog#NO_FILE} if there is none. */
     int cutFile() {
         return cutFile;
     }
@@ -123,12 +123,12 @@ final class TornTail {
         return cutOffset;
     }
 
-    /** Files of which nothing is kept, newest first. */
+    /** The files to discard entirely, newest first. */
     int[] filesToDelete() {
         return filesToDelete;
     }
 
-    /** What is cut off and why, in words; null if nothing is. */
+    /** Describes what is discarded and why, or returns null if nothing is. */
     String repair() {
         return repair;
     }

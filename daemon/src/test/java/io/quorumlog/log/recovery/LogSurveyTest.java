@@ -147,7 +147,7 @@ final class LogSurveyTest {
 
         assertNull(survey.damage());
         assertTrue(survey.repair().startsWith("torn tail of "), survey.repair());
-        assertTrue(survey.repair().endsWith("cut off behind index 9"), survey.repair());
+        assertTrue(survey.repair().endsWith("truncated after index 9"), survey.repair());
         assertEquals(fixture.recover().report().repair(), survey.repair());
         assertEquals(9, survey.lastIndex());
         assertEquals(9, entries(survey, 1, 100).size());
@@ -188,7 +188,7 @@ final class LogSurveyTest {
         assertEquals(other, LogSurvey.of(foreign.storedFiles()).identity());
         foreign.bytes(2).putBytes(0, fixture.stream.bytes(2), 0, FILE_BYTES);
         assertEquals(
-                "file-2 is data of node 2, but this is node 9: give each node its own data directory",
+                "file-2 belongs to node 2, but this is node 9: give each node its own data directory",
                 LogSurvey.of(foreign.storedFiles()).damage().getMessage());
     }
 

@@ -433,7 +433,7 @@ final class RecoveryFromIndexesTest {
                 StorageException.class, () -> Recovery.recover(fixture.stream.storedFiles(), other, FEWEST_READ));
 
         assertFalse(refusal instanceof DamagedLogException);
-        assertTrue(refusal.getMessage().contains("is data of node 2, but this is node 3"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("belongs to node 2, but this is node 3"), refusal.getMessage());
     }
 
     @Test

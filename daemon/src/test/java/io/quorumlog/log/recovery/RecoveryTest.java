@@ -100,7 +100,7 @@ final class RecoveryTest {
         assertEquals(offset, recovered.cutOffset());
         assertEquals(0, recovered.filesToDelete().length);
         final String said = recovered.report().summary();
-        assertTrue(said.matches(".*torn tail of 40 bytes in file-1 at offset " + offset + ".*behind index 1"), said);
+        assertTrue(said.matches(".*torn tail of 40 bytes in file-1 at offset " + offset + ".*after index 1"), said);
     }
 
     @Test
@@ -175,12 +175,12 @@ final class RecoveryTest {
         final long prevPosition = bytes.getLong(FileHeaderRecord.PREV_POSITION_OFFSET, LITTLE_ENDIAN);
         bytes.putLong(FileHeaderRecord.PREV_POSITION_OFFSET, prevPosition - 8, LITTLE_ENDIAN);
         sealed(recordAt(2, header));
-        assertDamaged("file-2 at offset", "does not go on behind the last record");
+        assertDamaged("file-2 at offset", "does not follow the last record");
 
         bytes.putLong(FileHeaderRecord.PREV_POSITION_OFFSET, prevPosition, LITTLE_ENDIAN);
         bytes.putLong(LogRecord.INDEX_OFFSET, bytes.getLong(LogRecord.INDEX_OFFSET, LITTLE_ENDIAN) - 1, LITTLE_ENDIAN);
         sealed(recordAt(2, header));
-        assertDamaged("file-2 at offset", "goes on behind", "but the last entry is");
+        assertDamaged("file-2 at offset", "continues after", "but the last entry is");
     }
 
     @Test
@@ -224,7 +224,7 @@ final class RecoveryTest {
         appendUntilFile(3);
         stream.deleteFile(1);
 
-        assertDamaged("file-2", "does not begin there");
+        assertDamaged("file-2", "start of the log is lost");
     }
 
     @Test
@@ -307,7 +307,7 @@ final class RecoveryTest {
         damage.accept(damaged);
         final DamagedLogException refusal = assertThrows(
                 DamagedLogException.class, () -> Recovery.recover(damaged.storedFiles(), LogFixture.IDENTITY));
-        assertMessage(refusal, where, "the file FLUSHED shows that it had been on disk");
+        assertMessage(refusal, where, "the file FLUSHED shows that it had been flushed");
     }
 
     @Test
@@ -327,7 +327,7 @@ final class RecoveryTest {
     void dataOfAnotherNodeOrOtherMembersIsRefusedNamingBoth() {
         fixture.append("a");
 
-        assertRefused(new NodeIdentity(1, Membership.of(1, 2, 3)), "data of node 2", "this is node 1");
+        assertRefused(new NodeIdentity(1, Membership.of(1, 2, 3)), "belongs to node 2", "this is node 1");
         assertRefused(new NodeIdentity(2, Membership.of(1, 2, 4)), "[1, 2, 3]", "[1, 2, 4]");
     }
 
@@ -356,14 +356,14 @@ final class RecoveryTest {
         fixture.log.persistHardState(2, 0, false);
         appendRaw(LogFixture.record(RecordKind.CLIENT, 1, 2, 0, new byte[1]));
 
-        assertDamaged("entry 1 is written anew");
+        assertDamaged("entry 1 is overwritten");
     }
 
     @Test
     void entryOfATermThatCantBeIsDamage() {
         appendRaw(LogFixture.record(RecordKind.CLIENT, 1, 9, 0, new byte[1]));
 
-        assertDamaged("entry 1 is of term 9");
+        assertDamaged("entry 1 has invalid term 9");
     }
 
     @Test
@@ -380,7 +380,7 @@ final class RecoveryTest {
         appendRaw(copy, sealed(blank));
         assertThrows(DamagedLogException.class, () -> Recovery.recover(copy.storedFiles(), LogFixture.IDENTITY));
         appendRaw(hardState(5, 1, 0, Long.MAX_VALUE));
-        assertDamaged("testifies to what is behind it");
+        assertDamaged("claims that later records were flushed");
     }
 
     @Test
@@ -415,7 +415,7 @@ final class RecoveryTest {
         appendUntilFile(3);
         stream.bytes(2).putBytes(0, stream.bytes(3), 0, FILE_BYTES);
 
-        assertDamaged("file-2 at offset", "header is that of file-3");
+        assertDamaged("file-2 at offset", "header belongs to file-3");
     }
 
     @Test
