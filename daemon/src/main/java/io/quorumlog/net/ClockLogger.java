@@ -7,7 +7,7 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what is wrong with clocks; at a bounded rate, as a clock may leap again and again. */
+/** Logs clock problems. The rate is limited because a clock may jump repeatedly. */
 final class ClockLogger implements ClockNews {
     private static final Logger LOG = LoggerFactory.getLogger(ClockLogger.class);
 

@@ -35,17 +35,17 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The node's working thread. It does all work on sockets, timers, sessions and the replica, every append, and every
- * read of the log but for the verification of old files. {@link #doCycle} is one turn; {@code docs/internals/architecture.md}
- * describes it.
+ * The node's main thread. It handles sockets, timers, sessions and the replica, and performs every append and every log
+ * read except the verification of old files. {@link #doCycle} runs one iteration, which
+ * {@code docs/internals/architecture.md} describes.
  *
- * <p>An I/O or protocol error of a connection closes that connection. Anything else that is thrown leaves
- * {@link #doCycle} and ends the node: the owner, who runs the loop, decides how to stop. A turn allocates nothing
- * unless connections come or go, roles change, or something fails.
+ * <p>An I/O or protocol error on a connection closes that connection. Any other exception propagates out of
+ * {@link #doCycle} and is fatal to the node; the caller that runs the loop decides how to stop. An iteration allocates
+ * nothing unless connections open or close, roles change, or something fails.
  */
 public final class EventLoop implements AutoCloseable {
     private static final long NANOS_PER_MS = 1_000_000;
-    /** Keeps sums and conversions from overflowing. Something is always due earlier. */
+    /** Prevents overflow in sums and conversions. In practice, some timer is always due earlier. */
     private static final long LONGEST_WAIT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private static final int MAX_HELPERS = 64;
@@ -61,7 +61,7 @@ public final class EventLoop implements AutoCloseable {
     private final ClientConnections clients;
     private final Acceptor peerAcceptor;
     private final Acceptor clientAcceptor;
-    /** Where clients find out whether they speak TLS; null if none does. */
+    /** Detects TLS on client connections and performs the handshakes; null if client TLS is off. */
     private final TlsHandshaker clientGate;
 
     private final Consumer<SelectionKey> onSelected = this::onSelected;
@@ -82,10 +82,10 @@ public final class EventLoop implements AutoCloseable {
     private volatile boolean isStopRequested;
 
     /**
-     * Takes over the ports. No connection is accepted before {@link #start}.
+     * Takes ownership of the ports. No connection is accepted before {@link #start}.
      *
-     * @throws IOException in one line, if the JVM allows too little memory for these settings or the system too few
-     *     descriptors, or gives no selector
+     * @throws IOException with a one-line message, if there is too little memory for these settings, if there are too
+     *     few file descriptors, or if a selector cannot be opened
      */
     public EventLoop(
             final NetSettings settings,
@@ -108,9 +108,9 @@ public final class EventLoop implements AutoCloseable {
                 settings.nodeId(),
                 settings.peers().stream().mapToInt(NetSettings.Peer::id).toArray(),
                 links);
-        final DeadClientDetector vanished = new DeadClientDetector(
+        final DeadClientDetector deadClientDetector = new DeadClientDetector(
                 new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
-        this.clients = new ClientConnections(selector, writes, memory, vanished, nanoClock);
+        this.clients = new ClientConnections(selector, writes, memory, deadClientDetector, nanoClock);
         this.clientGate =
                 settings.tls().clients() == TlsMode.OFF ? null : TlsHandshaker.forClients(settings.tls(), this::wakeUp);
         this.peerAcceptor = new Acceptor(
@@ -134,11 +134,11 @@ public final class EventLoop implements AutoCloseable {
 
     private String lackForClient(final NetDescriptors descriptors) {
         if (clientConnections() >= descriptors.clients()) {
-            return "no descriptors left but those reserved for members and files";
+            return "out of file descriptors, except those reserved for peers and files; raise ulimit -n";
         }
         final ClientHeap heap = clients.heap();
         final boolean hasRoom = clientGate == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientGate.guests());
-        return hasRoom ? null : "the heap holds no more connections; a larger -Xmx does";
+        return hasRoom ? null : "not enough heap for more connections; increase -Xmx";
     }
 
     private static Thread helperThread(final Runnable work) {
@@ -147,12 +147,12 @@ public final class EventLoop implements AutoCloseable {
         return thread;
     }
 
-    /** The connections to the other members, for the replica to send by. */
+    /** Returns the transport through which the replica sends to the other members. */
     public PeerTransport peerTransport() {
         return links;
     }
 
-    /** Connects the loop with what it drives; to be called once, before the first turn. */
+    /** Attaches the replica and the flusher. Must be called once, before the first iteration. */
     public void start(final ReplicaPort target, final Flusher flushThread) {
         replica = target;
         flusher = flushThread;
@@ -166,25 +166,25 @@ public final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** The clients, for tests. */
+    /** Visible for tests. */
     ClientConnections clients() {
         return clients;
     }
 
-    /** The links, for tests. */
+    /** Visible for tests. */
     PeerLinks links() {
         return links;
     }
 
-    // A turn.
+    // One iteration.
 
     /**
-     * One turn. It waits for a socket, for the next deadline, or for {@link #wakeUp}. Each connection is read within a
-     * budget, so that none starves the rest. Timers fire <em>after</em> reading: a node that was paused must see the
-     * heartbeat in its buffer before it calls the leader dead. What has come in together goes out together at the end
-     * of the turn, unless a busy leader gathers more.
+     * Runs one iteration, after waiting for a socket, the next deadline or {@link #wakeUp}. Each connection has a read
+     * budget, so that none starves the others. Timers fire <em>after</em> reading: a node that was paused must see the
+     * heartbeat in its buffer before it declares the leader dead. The output for everything that arrived together is
+     * sent together at the end of the iteration, unless a busy leader is still batching.
      *
-     * @return how much there was to do; 0 for an idle turn
+     * @return the amount of work done; 0 for an idle iteration
      * @throws IOException if the selector failed
      */
     public int doCycle() throws IOException {
@@ -202,8 +202,8 @@ public final class EventLoop implements AutoCloseable {
         }
         replica.answerClients();
         work += writes.writeAll();
-        // A loop that spins or serves readers is awake in any case, and at rest it would try to read each member in
-        // every turn.
+        // A loop that spins or serves readers is awake anyway, and in quiescent mode it would poll every peer
+        // connection in every iteration.
         links.rest(!isSpinning && served == 0 && replica.isQuiescent());
         turns.record(nanoClock.nanoTime() - nowNs, 1);
         if (questions.isAsked()) {
@@ -221,18 +221,18 @@ public final class EventLoop implements AutoCloseable {
         isBlocking = true;
         final long waitMs = isWakeUpRequested ? 0 : waitMs();
         if (waitMs == 0) {
-            // A timeout of 0 would mean to wait for ever.
+            // A timeout of 0 would block indefinitely.
             selector.selectNow(onSelected);
         } else {
             selector.select(onSelected, waitMs);
         }
         isBlocking = false;
-        // Cleared before the results are read: a result that is published from now on is seen in this turn, and at
-        // worst the wake-up for it causes one more turn.
+        // Clear the flag before reading the results. A result published up to now is seen in this iteration, and at
+        // worst its wake-up causes one extra iteration.
         isWakeUpRequested = false;
     }
 
-    /** Until the next deadline. */
+    /** Returns the time until the next deadline. */
     private long waitMs() {
         final long nowNs = nanoClock.nanoTime();
         long waitNs = LONGEST_WAIT_NS;
@@ -245,7 +245,7 @@ public final class EventLoop implements AutoCloseable {
         return roundedUpToMs(waitNs);
     }
 
-    /** Rounds up, so that the loop wakes less than a millisecond late, and never too early to find anything due. */
+    /** Rounds up, so that the loop wakes less than a millisecond late, and never before the deadline. */
     static long roundedUpToMs(final long waitNs) {
         return (waitNs + NANOS_PER_MS - 1) / NANOS_PER_MS;
     }
@@ -262,7 +262,7 @@ public final class EventLoop implements AutoCloseable {
     }
 
     private void takeDurable() {
-        // Read in this order, flushedSeq is never above durableSeq, though both may rise between the two reads.
+        // Reading in this order keeps flushedSeq <= durableSeq, even if both increase between the two reads.
         final long flushedSeq = flusher.flushedSeq();
         final long durableSeq = flusher.durableSeq();
         if (durableSeq != takenDurableSeq || flushedSeq != takenFlushedSeq) {
@@ -272,7 +272,7 @@ public final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** Only notes which connections are ready: the clocks must be moved before any of them acts. */
+    /** Only records which connections are ready, because the clocks must advance before any connection is handled. */
     private void onSelected(final SelectionKey key) {
         if (key.attachment() instanceof ClientConnection client) {
             clients.addReady(client);
@@ -299,8 +299,8 @@ public final class EventLoop implements AutoCloseable {
         links.readAtRest(nowNs);
         links.readHeld(nowNs);
         if (clientGate != null) {
-            for (TlsHandshaker.Passed passed = clientGate.next(); passed != null; passed = clientGate.next()) {
-                clients.onPassed(passed);
+            for (TlsHandshaker.Passed result = clientGate.next(); result != null; result = clientGate.next()) {
+                clients.onPassed(result);
             }
         }
         return work;
@@ -316,14 +316,14 @@ public final class EventLoop implements AutoCloseable {
         clientAcceptor.fireTimers(nowNs);
     }
 
-    // From other threads.
+    // Called from other threads.
 
     /**
-     * Ends the wait of this turn, or else lets the next turn begin without one. Other threads (the flusher, name
-     * lookups, the search for vanished clients) publish their result and then call this; there is no queue and no lock.
+     * Ends the current wait, or makes the next iteration skip its wait. Other threads (the flusher, DNS lookups, the
+     * dead client scan) publish their result and then call this method; there is no queue and no lock.
      *
-     * <p>It costs a system call only while the loop blocks. Each side first writes its own flag and then reads the
-     * other's, so that at least one of them sees the other.
+     * <p>A system call is needed only while the loop is blocked. Each side writes its own flag before it reads the
+     * other side's, so at least one of them sees the other's write.
      */
     public void wakeUp() {
         isWakeUpRequested = true;
@@ -333,25 +333,26 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * Asks for the loop's figures at the end of this turn or the next. Any thread but the loop's.
+     * Requests the loop's statistics, which are collected at the end of the current or next iteration. Must not be
+     * called on the loop thread.
      *
-     * @return null if the loop has not answered in this time: it stands still
+     * @return null if the loop did not respond within the timeout, which means that it is stalled
      */
     public Figures ask(final long timeoutNs) {
         return questions.ask(timeoutNs, isBlocking);
     }
 
-    /** For how long the loop has stood still; 0 if it owes no answer to {@link #ask}. Any thread. */
+    /** Returns how long the loop has been stalled; 0 if no {@link #requestStats} call is unanswered. Thread-safe. */
     public long stalledNs() {
         return questions.stalledNs();
     }
 
-    /** Runs work beside the loop that may have to wait. Rejects it once the loop is closed. Any thread. */
+    /** Returns the executor for blocking background tasks. It rejects tasks once the loop is closed. Thread-safe. */
     public Executor helpers() {
         return helpers;
     }
 
-    /** Asks for the node's end and wakes the loop. Any thread. The owner decides what to do about it. */
+    /** Requests a shutdown and wakes the loop. The loop's owner decides how to react. Thread-safe. */
     public void requestStop() {
         isStopRequested = true;
         wakeUp();
@@ -362,24 +363,24 @@ public final class EventLoop implements AutoCloseable {
         return isStopRequested;
     }
 
-    // The owner's.
+    // Called by the loop's owner.
 
-    /** Sets the time past which no turn waits; {@link Long#MAX_VALUE} for none. */
+    /** Sets a deadline beyond which no iteration waits; {@link Long#MAX_VALUE} for none. */
     public void wakeAt(final long deadlineNs) {
         ownerDeadlineNs = deadlineNs;
     }
 
-    /** Whether frames can go to that member now. The loop's thread. */
+    /** Whether frames can currently be sent to the member. Loop thread only. */
     public boolean isConnected(final int member) {
         return links.isConnected(member);
     }
 
-    /** Whether frames to that member go by TLS. The loop's thread. */
+    /** Whether the connection to the member uses TLS. Loop thread only. */
     public boolean isEncrypted(final int member) {
         return links.isEncrypted(member);
     }
 
-    /** Clients connected now. The loop's thread. */
+    /** Returns the number of connected clients. Loop thread only. */
     public int clientConnections() {
         return clients.count() + (clientGate == null ? 0 : clientGate.guests());
     }
@@ -390,7 +391,7 @@ public final class EventLoop implements AutoCloseable {
         clientAcceptor.close();
     }
 
-    /** Closes all sockets. To be called on the loop's thread, or after that has ended. */
+    /** Closes all sockets. Must be called on the loop thread, or after that thread has ended. */
     @Override
     public void close() {
         stopAccepting();
@@ -403,7 +404,7 @@ public final class EventLoop implements AutoCloseable {
         try {
             selector.close();
         } catch (IOException e) {
-            // Every socket is closed already; that is all that matters.
+            // Harmless, because all sockets are already closed.
             return;
         }
     }

@@ -1,21 +1,24 @@
 package io.quorumlog.net;
 
-/** Makes records durable, beside the loop. */
+/** Makes records durable in the background, off the event loop. */
 public interface Flusher {
     /**
-     * All records up to this number survive what the configured durability promises. Never falls; may be called at any
-     * time.
+     * Returns the sequence number up to which all records meet the configured durability. It never decreases. May be
+     * called at any time.
      */
     long durableSeq();
 
-    /** All records up to this number have really been flushed. Never falls, and is never above {@link #durableSeq}. */
+    /**
+     * Returns the sequence number up to which all records have actually been flushed. It never decreases and never
+     * exceeds {@link #durableSeq}.
+     */
     long flushedSeq();
 
     /**
-     * Asks for a flush of all records up to {@code recordSeq}, which have been appended. Called once a turn at most;
-     * returns at once, and is cheap if there is nothing new.
+     * Requests a flush of all appended records up to {@code recordSeq}. Called at most once per loop iteration. Does
+     * not block, and is cheap if there is nothing new.
      *
-     * @param hardState whether a hard state is among the records that are not yet durable
+     * @param hardState whether the records that are not yet durable include a hard state
      */
     void request(long recordSeq, boolean hardState);
 }

@@ -16,15 +16,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * A port for probes and Prometheus, which speak HTTP. It has a thread of its own, so that it answers when the event
- * loop does not. That thread accepts, and closes connections whose time is over; others read and answer, one a
- * connection.
+ * The HTTP port for health probes and Prometheus. It has its own thread, so that it responds even when the event loop
+ * is stalled. That thread accepts connections and closes expired ones; one executor thread per connection reads the
+ * request and writes the response.
  *
- * <p>Only GET, HEAD and OPTIONS of a path are understood, and each connection gets one answer. With {@link #MOST_CONNECTIONS}
- * open, a new one takes the place of the oldest: an honest client needs milliseconds.
+ * <p>Only GET, HEAD and OPTIONS are supported, with one request per connection. When {@link #MAX_CONNECTIONS} are open,
+ * a new connection evicts the oldest, since a well-behaved client needs only milliseconds.
  */
 public final class HttpPort implements AutoCloseable {
-    /** Connections at a time. The system's descriptors are shared out accordingly ({@link NetDescriptors}). */
+    /** Maximum number of concurrent connections. {@link NetDescriptors} reserves file descriptors for them. */
     static final int MOST_CONNECTIONS = 8;
 
     static final long REQUEST_LINE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -41,9 +41,9 @@ public final class HttpPort implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "http");
     private final ArrayDeque<Exchange> open = new ArrayDeque<>(); // oldest first; guarded by itself
 
-    /** What a path is answered with. */
+    /** An HTTP response. */
     public record Reply(int status, String contentType, byte[] body) {
-        /** An answer for people: the text and a line end. */
+        /** Creates a plain-text response that ends with a newline. */
         public static Reply text(final int status, final String text) {
             return new Reply(status, TEXT, (text + "\n").getBytes(StandardCharsets.UTF_8));
         }
@@ -57,11 +57,11 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /**
-     * Opens the port and begins to answer.
+     * Opens the port and starts serving requests.
      *
-     * @param executor runs the exchanges, which may wait for their clients
-     * @param answers the reply for a path without its query; null if there is nothing there
-     * @throws IOException in one line that names the port, the address and the reason
+     * @param executor runs the exchanges, which may block on their clients
+     * @param answers maps a path, without its query string, to a response, or to null if the path is unknown
+     * @throws IOException with a one-line message that names the port, the address and the reason
      */
     public static HttpPort open(
             final InetSocketAddress address, final Executor executor, final Function<String, Reply> answers)
@@ -91,7 +91,7 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    // The port's own thread.
+    // The accepting thread.
 
     private void run() {
         while (!server.isClosed()) {
@@ -99,14 +99,14 @@ public final class HttpPort implements AutoCloseable {
                 server.setSoTimeout(closeOverdue());
                 begin(new Exchange(server.accept()));
             } catch (final SocketTimeoutException aConnectionIsOverdue) {
-                // It is closed before the next wait.
+                // The expired connection is closed before the next accept.
             } catch (final IOException noDescriptorsOrClosed) {
                 LockSupport.parkNanos(ACCEPT_PAUSE_NS);
             }
         }
     }
 
-    /** @return milliseconds until there is another connection to be closed; 0: none is open */
+    /** Closes expired connections. Returns the milliseconds until the next one expires, or 0 if none is open. */
     private int closeOverdue() {
         final long nowNs = System.nanoTime();
         synchronized (open) {
@@ -126,12 +126,12 @@ public final class HttpPort implements AutoCloseable {
         }
         try {
             executor.execute(exchange);
-        } catch (final RejectedExecutionException theNodeEnds) {
+        } catch (final RejectedExecutionException shuttingDown) {
             exchange.end();
         }
     }
 
-    /** One connection: a request, its answer, and the client's end. */
+    /** Handles one connection: reads the request, writes the response, and waits for the client to close. */
     private final class Exchange implements Runnable {
         private final Socket socket;
         private final long beganNs = System.nanoTime();
@@ -151,7 +151,7 @@ public final class HttpPort implements AutoCloseable {
                     answer(line);
                 }
             } catch (final IOException tooSlowOrGone) {
-                // It gets no answer.
+                // The client gets no response.
             } finally {
                 end();
             }
@@ -168,7 +168,7 @@ public final class HttpPort implements AutoCloseable {
             }
         }
 
-        /** The request line; null if there is none. */
+        /** Returns the request line, or null if none was received. */
         private String readLine() throws IOException {
             int lineEnd = 0;
             while (true) {
@@ -184,8 +184,8 @@ public final class HttpPort implements AutoCloseable {
         }
 
         /**
-         * Reads up to the empty line. Bytes that were left unread would make the system answer with a reset, which
-         * takes the reply from the client's buffer.
+         * Reads up to the empty line. Unread bytes would make the kernel send a TCP reset, which discards the response
+         * from the client's receive buffer.
          */
         private boolean readHeaders() throws IOException {
             int checked = 0;
@@ -223,15 +223,15 @@ public final class HttpPort implements AutoCloseable {
             final boolean isHead = words[0].equals("HEAD");
             Reply reply = null;
             if (!isHttp) {
-                reply = Reply.text(400, "this port speaks HTTP/1.1");
+                reply = Reply.text(400, "this port expects HTTP/1.1");
             } else if (!isHead && !words[0].equals("GET") && !words[0].equals("OPTIONS")) {
-                reply = Reply.text(405, "only GET, HEAD and OPTIONS");
+                reply = Reply.text(405, "only GET, HEAD and OPTIONS are allowed");
             } else {
                 reply = answers.apply(words[1].split("\\?", 2)[0]);
             }
             write(
                     reply == null
-                            ? Reply.text(404, "here are /metrics, /health/live, /health/ready and /health/leader")
+                            ? Reply.text(404, "not found; try /metrics, /health/live, /health/ready or /health/leader")
                             : reply,
                     isHead);
         }
@@ -250,12 +250,12 @@ public final class HttpPort implements AutoCloseable {
             awaitEnd();
         }
 
-        /** Throws away what the client still sends, such as a body, until it has seen the answer and closes. */
+        /** Discards further input, such as a request body, until the client has seen the response and closes. */
         private void awaitEnd() throws IOException {
             final InputStream input = socket.getInputStream();
             final byte[] scratch = request;
             while (input.read(scratch) >= 0) {
-                // The port's own thread ends this in time.
+                // The accepting thread closes the socket at the deadline.
             }
         }
 

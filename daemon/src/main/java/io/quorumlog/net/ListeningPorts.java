@@ -9,8 +9,9 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 
 /**
- * Both server sockets of a node, bound before anything else is started: a node whose port is taken touches nothing.
- * Until the loop runs, connections wait in the kernel. Made and closed by the node's owner.
+ * The node's two server sockets. They are bound before anything else starts, so that a node whose port is in use
+ * modifies nothing. Until the loop runs, connections wait in the kernel's backlog. The node's owner creates and closes
+ * this object.
  */
 public final class ListeningPorts implements AutoCloseable {
     private final ServerSocketChannel peers;
@@ -22,11 +23,11 @@ public final class ListeningPorts implements AutoCloseable {
     }
 
     /**
-     * Binds both ports, or none.
+     * Binds both ports, or neither.
      *
-     * @param peerPort 0 lets the system choose
-     * @param clientPort 0 lets the system choose
-     * @throws IOException in one line that names the port, the address and the reason
+     * @param peerPort 0 for an ephemeral port
+     * @param clientPort 0 for an ephemeral port
+     * @throws IOException with a one-line message that names the port, the address and the reason
      */
     public static ListeningPorts open(final InetAddress address, final int peerPort, final int clientPort)
             throws IOException {
@@ -42,7 +43,7 @@ public final class ListeningPorts implements AutoCloseable {
     private static ServerSocketChannel bind(final String purpose, final InetSocketAddress address) throws IOException {
         final ServerSocketChannel channel = ServerSocketChannel.open();
         try {
-            // Connections of the process before this one, in TIME_WAIT, must not prevent a restart.
+            // The previous process's connections in TIME_WAIT must not prevent a restart.
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             channel.bind(address, NetLimits.ACCEPT_BACKLOG);
             channel.configureBlocking(false);
@@ -54,12 +55,10 @@ public final class ListeningPorts implements AutoCloseable {
         }
     }
 
-    /** The port that other members dial. */
     int peerPort() {
         return peers.socket().getLocalPort();
     }
 
-    /** The port for clients. */
     public int clientPort() {
         return clients.socket().getLocalPort();
     }
@@ -72,7 +71,7 @@ public final class ListeningPorts implements AutoCloseable {
         return clients;
     }
 
-    /** Closes both; connections that were accepted stay. */
+    /** Closes both server sockets. Accepted connections stay open. */
     @Override
     public void close() {
         Sockets.closeQuietly(peers);

@@ -6,35 +6,33 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
 /**
- * How the descriptors that the system allows are shared out. Clients never get those that the members' connections and
- * the log's files need. So even during a flood of connections peers can come back, the log can begin new files, and
- * nothing fails for lack of a descriptor.
+ * Divides up the process's file descriptor limit. Clients never get the descriptors that peer connections and log files
+ * need. Even during a connection flood, peers can therefore reconnect, the log can create files, and nothing fails for
+ * lack of a descriptor.
  *
- * @param clients most connections of clients; further ones wait in the kernel's queue
- * @param strangers most connections on the peer port that have not greeted, and most that are accepted there in a turn
+ * @param clients maximum number of client connections; further ones wait in the kernel's backlog
+ * @param unidentifiedPeers maximum number of connections on the peer port that have not completed the handshake, and
+ *     also the maximum accepted there per loop iteration
  */
 record NetDescriptors(int clients, int strangers) {
-    /**
-     * For the log's files, of which some are open at a time, directories being forced, name lookups, and files that the
-     * JVM reads.
-     */
+    /** Reserved for open log files, directories being flushed, DNS lookups, and files that the JVM reads. */
     private static final int FILES = 48;
 
-    /** The port for probes and Prometheus, and its connections. */
+    /** Reserved for the HTTP port and its connections. */
     private static final int HTTP = 1 + HttpPort.MOST_CONNECTIONS;
 
-    /** A connection that is up, and one that replaces it. */
+    /** An established connection and its replacement. */
     private static final int PER_PEER = 2;
 
     /**
-     * A closed connection frees its descriptor only at the selector's next call. Until then as many more may be
-     * accepted.
+     * A closed connection releases its descriptor only at the next select. Until then, the same number of connections
+     * may be accepted again.
      */
     private static final int PER_STRANGER = 2;
 
     private static final int STRANGERS_SHARE = 4;
 
-    /** @throws IOException in one line, if there are too few */
+    /** @throws IOException with a one-line message, if the limit is too low */
     static NetDescriptors of(final int peers) throws IOException {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             return of(peers, system.getMaxFileDescriptorCount(), system.getOpenFileDescriptorCount());
@@ -45,12 +43,12 @@ record NetDescriptors(int clients, int strangers) {
     static NetDescriptors of(final int peers, final long allowed, final long open) throws IOException {
         final long others = open + FILES + HTTP + (long) PER_PEER * peers;
         final long free = allowed - others;
-        final long strangers = Math.min(NetLimits.MAX_STRANGERS, free / STRANGERS_SHARE / PER_STRANGER);
-        final long clients = free - PER_STRANGER * strangers;
-        if (strangers < 1) {
+        final long unidentified = Math.min(NetLimits.MAX_STRANGERS, free / STRANGERS_SHARE / PER_STRANGER);
+        final long clients = free - PER_STRANGER * unidentified;
+        if (unidentified < 1) {
             throw new IOException("the system allows " + allowed + " open files (ulimit -n), and at least "
                     + (others + STRANGERS_SHARE * PER_STRANGER) + " are needed");
         }
-        return new NetDescriptors((int) Math.min(Integer.MAX_VALUE, clients), (int) strangers);
+        return new NetDescriptors((int) Math.min(Integer.MAX_VALUE, clients), (int) unidentified);
     }
 }

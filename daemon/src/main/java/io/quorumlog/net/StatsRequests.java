@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * How other threads ask the event loop for its figures. The loop fills them in at the end of a turn, so nothing that it
- * writes is shared, and an answer proves that it is alive. All who ask before the loop answers share one question: a
- * loop that hangs gathers no more than that. A turn in which nobody asks costs the loop a write and a read.
+ * Lets other threads request the event loop's statistics. The loop collects them at the end of an iteration, so its
+ * mutable state is never shared, and a response proves that the loop is alive. Concurrent callers share one request, so
+ * requests do not pile up while the loop is stalled. An iteration without a request costs one write and one read.
  */
 final class StatsRequests {
     private final NanoClock clock;
@@ -21,7 +21,7 @@ final class StatsRequests {
 
     private static final class Question {
         private final CountDownLatch isAnswered = new CountDownLatch(1);
-        /** Since when the loop has stood still, should it not answer. */
+        /** The time from which the loop counts as stalled if it does not respond. */
         private final long unansweredSinceNs;
 
         private volatile Figures figures;
@@ -37,7 +37,7 @@ final class StatsRequests {
         turnBeganNs = new AtomicLong(clock.nanoTime());
     }
 
-    // The loop's.
+    // Called on the loop thread.
 
     void onTurn(final long nowNs) {
         turnBeganNs.setOpaque(nowNs);
@@ -47,28 +47,28 @@ final class StatsRequests {
         return open.get() != null;
     }
 
-    /** Takes the question first and makes the figures then, so that nobody gets figures from before he asked. */
+    /** Takes the request before it collects the statistics, so that no caller gets values older than its call. */
     void answer(final Supplier<Figures> figures) {
-        final Question question = open.getAndSet(null);
-        question.figures = figures.get();
-        question.isAnswered.countDown();
+        final Question pending = open.getAndSet(null);
+        pending.figures = figures.get();
+        pending.isAnswered.countDown();
     }
 
-    // Any other thread's.
+    // Called from other threads.
 
     /**
-     * @param isWaiting whether the loop waits for something to do, and so stands still in any case
-     * @return null if there was no answer in time
+     * @param isWaiting whether the loop is idle and waiting for work; that time does not count as a stall
+     * @return null on timeout
      */
     Figures ask(final long timeoutNs, final boolean isWaiting) {
-        final Question question = join(isWaiting);
+        final Question pending = join(isWaiting);
         wakeUp.run();
         try {
-            question.isAnswered.await(timeoutNs, TimeUnit.NANOSECONDS);
-        } catch (final InterruptedException nobodyInterrupts) {
+            pending.isAnswered.await(timeoutNs, TimeUnit.NANOSECONDS);
+        } catch (final InterruptedException unexpected) {
             Thread.currentThread().interrupt();
         }
-        return question.figures;
+        return pending.figures;
     }
 
     private Question join(final boolean isWaiting) {
@@ -92,9 +92,9 @@ final class StatsRequests {
         if (asked == null) {
             return 0;
         }
-        // A turn that began behind the question has not come to its end.
-        final long turnNs = turnBeganNs.getOpaque();
-        final long sinceNs = turnNs - asked.unansweredSinceNs > 0 ? turnNs : asked.unansweredSinceNs;
+        // If an iteration started after the request, it has not finished, and the stall counts from its start.
+        final long startNs = turnBeganNs.getOpaque();
+        final long sinceNs = startNs - asked.unansweredSinceNs > 0 ? startNs : asked.unansweredSinceNs;
         return Math.max(0, clock.nanoTime() - sinceNs);
     }
 }

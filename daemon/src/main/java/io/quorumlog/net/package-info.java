@@ -1,10 +1,12 @@
 /**
- * The event loop and all sockets. Only this package and the store, which opens files, use {@code java.nio.channels}.
+ * The event loop, the listening ports and the HTTP port. Only this package, its sub-packages and the store, which opens
+ * files, use {@code java.nio.channels}.
  *
- * <p>Read {@link io.quorumlog.net.EventLoop} first: its {@code doCycle} is the order of everything. A client's bytes go
- * from {@code ClientConnection} to its session, a peer's from {@code PeerConnection} to the replica. {@code PeerLink}
- * says who dials, when to dial again, and which of two connections stays. {@code NetLimits} bounds memory through
- * {@code BufferPool}, whatever clients and peers do: bytes that do not fit stay in the kernel's buffers and at the
- * other end. An error on one connection closes that connection and reaches no other.
+ * <p>Start with {@link io.quorumlog.net.EventLoop}, whose {@code doCycle} defines the order of all work. Package
+ * {@code net.client} passes client input to the sessions, {@code net.peer} passes peer messages to the replica, and
+ * {@code net.io} has the buffers, limits and transports that both use.
+ *
+ * <p>Memory is bounded whatever clients and peers do: bytes that do not fit stay in the kernel's buffers and at the
+ * sender. An error on one connection closes that connection and affects no other.
  */
 package io.quorumlog.net;

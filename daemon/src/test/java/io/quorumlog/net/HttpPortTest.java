@@ -72,11 +72,11 @@ class HttpPortTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             GET /ill HTTP/1.0    | HTTP/1.1 503 Service Unavailable | not well
-            GET /b HTTP/1.1      | HTTP/1.1 404 Not Found           | here are /metrics, /health/live, /health/ready and /health/leader
-            POST /a HTTP/1.1     | HTTP/1.1 405 Method Not Allowed  | only GET, HEAD and OPTIONS
+            GET /b HTTP/1.1      | HTTP/1.1 404 Not Found           | not found; try /metrics, /health/live, /health/ready or /health/leader
+            POST /a HTTP/1.1     | HTTP/1.1 405 Method Not Allowed  | only GET, HEAD and OPTIONS are allowed
             HEAD /a HTTP/1.1     | HTTP/1.1 200 OK                  | ''
-            PING                 | HTTP/1.1 400 Bad Request         | this port speaks HTTP/1.1
-            GET /a HTTP/2        | HTTP/1.1 400 Bad Request         | this port speaks HTTP/1.1
+            PING                 | HTTP/1.1 400 Bad Request         | this port expects HTTP/1.1
+            GET /a HTTP/2        | HTTP/1.1 400 Bad Request         | this port expects HTTP/1.1
             """)
     void everyRequestGetsAnAnswer(final String line, final String status, final String body) throws IOException {
         for (final String lineEnd : List.of("\r\n", "\n")) {

@@ -462,16 +462,16 @@ class PeerLinksTest {
     // The accepting side.
 
     private enum Refusal {
-        OTHER_MEMBERS(handshake(1, 1, 2, 3), "its cluster has the members [1, 2, 3], ours [1, 2]"),
-        OWN_ID(handshake(2, 1, 2), "it claims to be member 2, as this member is"),
-        UNKNOWN_ID(handshake(9, 1, 2), "member 9 is not of this cluster"),
-        OTHER_CLUSTER(handshakeOfCluster(5, 5, 1, 1, 2), "member 1 is of cluster 00000000000000050000000000000005"),
-        OTHER_VERSION(changed(b -> b[Handshake.PROTOCOL_VERSION_OFFSET] = 99), "it speaks version 99 of the protocol"),
+        OTHER_MEMBERS(handshake(1, 1, 2, 3), "the peer's cluster has members [1, 2, 3], but this cluster has [1, 2]"),
+        OWN_ID(handshake(2, 1, 2), "the peer claims to be member 2, which is this member's ID"),
+        UNKNOWN_ID(handshake(9, 1, 2), "member 9 is not in this cluster"),
+        OTHER_CLUSTER(handshakeOfCluster(5, 5, 1, 1, 2), "member 1 belongs to cluster 00000000000000050000000000000005"),
+        OTHER_VERSION(changed(b -> b[Handshake.PROTOCOL_VERSION_OFFSET] = 99), "the peer uses protocol version 99,"),
         WRONG_MAGIC(changed(b -> b[Handshake.MAGIC_OFFSET] ^= 1), "magic"),
-        NO_HANDSHAKE(voteRequest(1, 5), "no handshake, but VoteRequest"),
-        HUGE_FRAME(new byte[] {0, 0, 0, 127, 1, 1}, "no handshake, but a frame of 2130706432 bytes"),
-        NEGATIVE_FRAME(new byte[] {0, 0, 0, -1, 1, 1}, "no handshake, but a frame of 4278190080 bytes"),
-        HTTP("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII), "no handshake"),
+        NO_HANDSHAKE(voteRequest(1, 5), "expected a handshake, but got VoteRequest"),
+        HUGE_FRAME(new byte[] {0, 0, 0, 127, 1, 1}, "expected a handshake, but got a frame of 2130706432 bytes"),
+        NEGATIVE_FRAME(new byte[] {0, 0, 0, -1, 1, 1}, "expected a handshake, but got a frame of 4278190080 bytes"),
+        HTTP("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII), "expected a handshake"),
         SILENCE(new byte[0], "no handshake within ");
 
         private final byte[] bytes;
@@ -559,7 +559,7 @@ class PeerLinksTest {
         first.awaitEvents("down 2");
         second.awaitEvents("down 1");
 
-        final String reason = "refused: member 2 is of cluster 00000000000000020000000000000002";
+        final String reason = "refused: member 2 belongs to cluster 00000000000000020000000000000002";
         await().atMost(TestNode.PATIENCE)
                 .until(() -> String.join("\n", capture.lines()).contains(reason)
                         && first.call(() -> first.loop.links().link(2).attempts()) >= 3);
@@ -582,7 +582,7 @@ class PeerLinksTest {
             node.awaitEvents("down 1");
         });
 
-        assertTrue(log.contains("refused: member 1 is of cluster 00000000000000050000000000000005"), log);
+        assertTrue(log.contains("refused: member 1 belongs to cluster 00000000000000050000000000000005"), log);
         assertEquals(MessageKind.HANDSHAKE, nextKindButKeepAlive(socket), "it is told of which one this is");
         assertTrue(endsSoon(socket));
     }
@@ -616,7 +616,7 @@ class PeerLinksTest {
             assertTrue(endsSoon(socket));
         });
 
-        assertTrue(log.contains("member 2 dialed, which is for the lower id to do"), log);
+        assertTrue(log.contains("member 2 opened the connection, but the member with the lower ID must open it"), log);
     }
 
     @Test
@@ -626,8 +626,8 @@ class PeerLinksTest {
         final LogCapture capture = closed(LogCapture.begin());
         final TestNode first = closed(new TestNode(1, second.asPeer()));
         await().atMost(TestNode.PATIENCE)
-                .until(() -> String.join("\n", capture.lines()).contains("[1, 2], ours [1, 2, 3]")
-                        && String.join("\n", capture.lines()).contains("[1, 2, 3], ours [1, 2]"));
+                .until(() -> String.join("\n", capture.lines()).contains("[1, 2], but this cluster has [1, 2, 3]")
+                        && String.join("\n", capture.lines()).contains("[1, 2, 3], but this cluster has [1, 2]"));
         capture.close();
 
         assertEquals(List.of(), first.events());

@@ -22,17 +22,17 @@ import java.security.cert.X509Certificate;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One client's socket, which drives its {@link ClientSession}: bytes in, replies out. It is read only while the session
- * wants input and there is memory for what the session may leave unconsumed; TCP holds back the rest. Allocates nothing
- * a request.
+ * A client's socket, which passes input to its {@link ClientSession} and sends the replies. The socket is read only
+ * while the session wants input and there is memory for the bytes that it may leave unconsumed; otherwise TCP applies
+ * back-pressure. Nothing is allocated per request.
  *
- * <p>The end: when the session is finished and the last reply is written, our side is shut, and what the client still sends
- * is thrown away until its end comes, or a moment has passed. Closed at once, with unread bytes, the socket would answer
- * them with a reset, which takes the last reply from the client's own buffer.
+ * <p>When the session is finished and the last reply is written, the connection lingers: output is shut down, and input
+ * is discarded until the client closes or a short timeout expires. Closing immediately with unread bytes would send a
+ * TCP reset, which discards the last reply from the client's receive buffer.
  *
- * <p>A client that vanishes without a word is found by TCP keepalive in two and a half minutes if nothing was on its way to
- * it, and else by {@link DeadClientDetector}. One that lives and does not read is closed for that only where it does harm:
- * see {@link NetLimits#STALLED_INPUT_NS}.
+ * <p>TCP keepalive detects a dead client within two and a half minutes if no data was in flight to it; otherwise
+ * {@link DeadClientDetector} does. A live client that does not read is closed only if it causes harm; see
+ * {@link NetLimits#STALLED_INPUT_NS}.
  */
 public final class ClientConnection extends Connection implements ReplyOutput {
     private final ClientConnections clients;
@@ -42,10 +42,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     /** The user name in the client's certificate, until it is logged as unknown; null without a certificate. */
     private String certificateName;
 
-    /** What the session has not consumed; null if there is nothing. */
+    /** Input that the session has not consumed; null if there is none. */
     private Chunk held;
 
-    /** Where {@link #held} came from. */
+    /** The pool that owns {@link #held}. */
     private BufferPool heldFrom;
 
     private boolean inputEnded;
@@ -54,9 +54,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     private boolean isResumed;
     private boolean waitsForMemory;
     private boolean hasWaitedForMemory;
-    /** Whether a READ blocks and there is no memory to spare for the bytes behind it. */
+    /** Whether a READ is blocked and there is no spare memory for the input that follows it. */
     private boolean waitsToLookAhead;
-    /** The session wanted to write more than there was room for. */
+    /** Whether the session had more to write than there was room for. */
     private boolean ranOutOfRoom;
 
     private int memoryNeeded;
@@ -64,7 +64,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     private long lastMovedNs;
     /** Bytes received since the last check by {@link #isTooSlow}. */
     private long arrivedBytes;
-    /** Checks in a row that found too few {@link #arrivedBytes} of the same request. */
+    /** Consecutive checks that found too few {@link #arrivedBytes} for the same request. */
     private int slowLooks;
 
     private long lingerDeadlineNs;
@@ -73,22 +73,22 @@ public final class ClientConnection extends Connection implements ReplyOutput {
 
     /** Index among all connections; changed by {@link ClientConnections} only. */
     int slot;
-    /** Whether this waits to be read; changed by {@link ClientConnections} only. */
+    /** Whether this connection is queued for reading; changed by {@link ClientConnections} only. */
     boolean isInReadyQueue;
 
     ClientConnection(
             final ClientConnections clients,
             final SocketChannel channel,
-            final Transport wire,
+            final Transport transport,
             final PendingWrites writes) {
         super(
                 channel,
-                wire,
+                transport,
                 new OutputBuffer(
                         clients.outputs(), NetLimits.FIRST_OUTPUT_CHUNK_BYTES, NetLimits.LARGEST_OUTPUT_CHUNK_BYTES),
                 writes);
         this.clients = clients;
-        this.heapShare = clients.heap().open(wire.isEncrypted());
+        this.heapShare = clients.heap().open(transport.isEncrypted());
         this.begunNs = clients.nowNs();
         this.lastMovedNs = clients.nowNs();
     }
@@ -151,8 +151,8 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * Whether there is a use for more bytes. While a READ blocks, the session consumes none, but must still see the end
-     * of the stream. Bytes before that end are kept as long as there is memory to spare.
+     * Whether more input is wanted. While a READ is blocked, the session consumes nothing but must still see the end of
+     * the stream. Input before that end is buffered as long as there is spare memory.
      */
     private boolean mayRead() {
         if (inputEnded || waitsForMemory || session.isFinished() || !session.wantsInput()) {
@@ -170,15 +170,15 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * A buffer that holds the unconsumed bytes, with room behind them. {@link #readLimit} more bytes may be read into
-     * it: all of them can be kept if the session does not consume them. Null if there is no memory for that; the
-     * connection then waits for some.
+     * Returns a buffer with the unconsumed bytes, followed by free space. Up to {@link #readLimit} bytes may be read
+     * into it, and all of them can be retained if the session does not consume them. Returns null if there is not
+     * enough memory, in which case the connection waits for memory.
      */
     private Chunk chunkToRead() {
         final int length = length();
         final int needed = session.bytesNeeded();
         if (needed > NetLimits.SHARED_INPUT_BYTES) {
-            // No byte more than the request, so that nothing is left over in a large buffer.
+            // Do not read past the request, so that nothing is left over in a large buffer.
             readLimit = needed - length;
             return largeChunk(needed);
         }
@@ -205,9 +205,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * Whether this many unconsumed bytes may be kept. Above {@link NetLimits#LITTLE_INPUT_BYTES} there must be room for
-     * {@link NetLimits#SHARED_INPUT_BYTES}, because a line's length is not known before its end. If memory were taken
-     * step by step, many clients could hold a part each and wait for the rest.
+     * Whether this many unconsumed bytes may be retained. Above {@link NetLimits#LITTLE_INPUT_BYTES}, there must be
+     * room for {@link NetLimits#SHARED_INPUT_BYTES}, because a line's length is unknown until it ends. If memory were
+     * taken incrementally, many clients could each hold a part and wait for the rest.
      */
     private boolean mayKeep(final int bytes) {
         if (bytes <= NetLimits.LEAST_READ_BYTES || held != null && held.capacity() >= bytes) {
@@ -241,8 +241,8 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * A buffer for the bytes behind a READ that blocks, which can be kept but not run yet. It grows as long as memory
-     * is plentiful; null if it is full and can't grow now.
+     * Returns a buffer for the input after a blocked READ, which can be retained but not yet executed. The buffer grows
+     * while memory is plentiful. Returns null if it is full and cannot grow now.
      */
     private Chunk chunkToLookAhead(final int length) {
         held.moveToFront();
@@ -265,7 +265,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         clients.waitForMemory(this);
     }
 
-    /** Passes bytes to the session until it takes no more. */
+    /** Passes bytes to the session until it stops consuming them. */
     private void offer(final Chunk chunk) {
         while (chunk.length() > 0) {
             final int consumed = session.onInput(chunk.buffer, chunk.head, chunk.tail);
@@ -279,8 +279,8 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * Keeps the bytes that the session did not consume, in a buffer that is not much too large. If there are none, the
-     * buffer is given back.
+     * Retains the bytes that the session did not consume, in a buffer that is not much larger than needed. If there are
+     * none, releases the buffer.
      */
     private void keep(final Chunk chunk) {
         final int length = chunk.length();
@@ -291,11 +291,11 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         final int needed = session.bytesNeeded();
         final boolean large = needed > NetLimits.SHARED_INPUT_BYTES
                 && (held != null && held.capacity() >= needed || mayTakeLarge(needed));
-        final boolean middling = needed > length
+        final boolean medium = needed > length
                 && needed > NetLimits.LITTLE_INPUT_BYTES
                 && needed <= NetLimits.SHARED_INPUT_BYTES
                 && mayKeep(NetLimits.SHARED_INPUT_BYTES);
-        final int wanted = large ? needed : middling ? NetLimits.SHARED_INPUT_BYTES : length;
+        final int wanted = large ? needed : medium ? NetLimits.SHARED_INPUT_BYTES : length;
         final boolean fits = held != null
                 && held.capacity() >= wanted
                 && (large || held.capacity() <= Math.max(4 * BufferPool.capacityFor(wanted), 4 * 1024));
@@ -308,7 +308,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
     }
 
-    /** Moves the bytes of {@code from} into a new buffer of this connection. */
+    /** Moves the bytes of {@code from} into a new buffer owned by this connection. */
     private void hold(final Chunk from, final int capacity, final BufferPool pool) {
         final Chunk chunk = pool.take(capacity);
         if (from != null) {
@@ -340,7 +340,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         offerHeld();
     }
 
-    // Going on.
+    // Resuming.
 
     @Override
     public void onSessionReady() {
@@ -354,7 +354,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
     }
 
-    /** Goes on with what was left: entries to be written, requests to be run. */
+    /** Continues pending work: entries to write and requests to execute. */
     void onResumed(final long nowNs) {
         isResumed = false;
         if (!isOpen() || isLingering) {
@@ -365,7 +365,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         settle();
     }
 
-    /** Memory is free: the socket may be read again. */
+    /** Called when memory is available, so that the socket may be read again. */
     void onMemory() {
         waitsForMemory = false;
         hasWaitedForMemory = true;
@@ -376,7 +376,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
     }
 
-    /** Memory is plenty again. */
+    /** Called when there is enough spare memory to look ahead again. */
     void onMemoryToLookAhead() {
         waitsToLookAhead = false;
         if (isOpen()) {
@@ -384,7 +384,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
     }
 
-    /** Whether the client is not read for want of memory or of slots for its requests. */
+    /** Whether reading is paused for lack of memory or request slots. */
     boolean isHeldBack() {
         return waitsForMemory || session.isFull();
     }
@@ -394,12 +394,12 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         return memoryNeeded;
     }
 
-    /** When bytes last came, or left while more were waiting. */
+    /** Returns when bytes were last received, or were sent while more remained queued. */
     long lastMovedNs() {
         return lastMovedNs;
     }
 
-    /** Whether the client must log in, has had the time, and has not. */
+    /** Whether the client must authenticate and has not done so within the grace period. */
     boolean staysStranger(final long nowNs) {
         return session.isUnauthenticated() && nowNs - begunNs >= NetLimits.NEWCOMER_NS;
     }
@@ -409,10 +409,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * Whether the client is too slow to finish a request, or has left its replies unread for long. A client whose
-     * socket is not being read is not to blame, unless it waits for memory and already holds more than
-     * {@link NetLimits#LITTLE_INPUT_BYTES} of the same pool. To be called once per {@link NetLimits#STALL_CHECK_NS}
-     * while others wait for memory, because calls are counted.
+     * Whether the client is too slow to finish a request, or has left its replies unread for too long. A client whose
+     * socket is not being read is not at fault, unless it is waiting for memory and already holds more than
+     * {@link NetLimits#LITTLE_INPUT_BYTES} from the same pool. Calls are counted, so call this once per
+     * {@link NetLimits#STALL_CHECK_NS} while other clients are waiting for memory.
      */
     boolean hasStalled(final long nowNs) {
         if (held == null) {
@@ -431,7 +431,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         return isAwaited || !output.isEmpty();
     }
 
-    /** Checks are counted, not time: a pause of this whole process then does not make a request look older. */
+    /** Counts checks rather than elapsed time, so that a pause of this process does not count against the client. */
     private boolean isTooSlow() {
         slowLooks = arrivedBytes < NetLimits.LEAST_BYTES_PER_CHECK ? slowLooks + 1 : 0;
         arrivedBytes = 0;
@@ -441,10 +441,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     @Override
     public void cutOff(final boolean isUrgent) {
         if (isUrgent) {
-            clients.logForeign(this, "is being sent entries that must be deleted now, because the disk is short");
+            clients.logForeign(this, "reading entries that must be deleted now because disk space is low");
             close();
         } else if (!output.isEmpty() && clients.nowNs() - lastMovedNs >= NetLimits.STALLED_INPUT_NS) {
-            clients.logForeign(this, "takes nothing of a reply, and its entries are to be deleted");
+            clients.logForeign(this, "stopped reading a reply whose entries are due for deletion");
             close();
         }
     }
@@ -464,8 +464,8 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /**
-     * Watches the socket for input only while there is a use for more, and ends the connection once the session is
-     * finished and its last reply is written.
+     * Selects for input only while more is wanted, and ends the connection once the session is finished and its last
+     * reply is written.
      */
     private void settle() {
         if (certificateName != null && session.isUnidentified()) {
@@ -476,11 +476,11 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             isFinished = true;
             releaseHeld();
             if (session.isHttp()) {
-                clients.logForeign(this, "HTTP is not spoken here");
+                clients.logForeign(this, "HTTP is not supported on this port");
             } else if (session.isTlsHello()) {
-                clients.logForeign(this, "the client uses TLS, and this connection does not; see tls-clients");
+                clients.logForeign(this, "the client started TLS on a plaintext connection; see tls-clients");
             } else if (session.isProxied()) {
-                clients.logForeign(this, "the PROXY protocol is not spoken here; turn it off for this port");
+                clients.logForeign(this, "the PROXY protocol is not supported; turn it off for this port");
             }
         }
         final boolean mayRead = mayRead();
@@ -496,7 +496,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
     }
 
-    // The end.
+    // Closing.
 
     private void end() {
         if (inputEnded) {
@@ -534,12 +534,12 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         return isLingering;
     }
 
-    /** When a lingering connection is closed whatever the client does. */
+    /** Returns when a lingering connection is closed, regardless of what the client does. */
     long lingerDeadlineNs() {
         return lingerDeadlineNs;
     }
 
-    /** Closes the connection without a line in the log, because clients come and go. */
+    /** Closes the connection without logging, because client disconnects are routine. */
     @Override
     public void onFailure(final Exception reason) {
         close();
@@ -587,7 +587,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
 
     @Override
     public boolean isOverfull() {
-        // While all clients together have too much queued, each may have only a little.
+        // While the total output budget is exhausted, each client may queue only a little.
         final long most =
                 clients.outputs().isExhausted() ? NetLimits.LEAST_OUTPUT_BYTES : NetLimits.CLIENT_OUTPUT_BYTES;
         final boolean overfull = output.queuedBytes() >= most;

@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All connections of clients, and the memory that they share. The loop's thread only; allocates per connection, not per
- * request or turn.
+ * All client connections and the memory that they share. Loop thread only; allocates per connection, but not per
+ * request or loop iteration.
  *
- * <p>Every connection reads into one common buffer. Only bytes that it can't use yet are kept, in a buffer of its own,
- * so that an idle connection holds none. Kept input and queued replies have bounds over all connections. Near a bound
- * each connection gets less, down to a minimum with which it is still served as fast as it reads and sends. A client
- * that does its part is never closed because of the memory that others hold, except by {@link ClientHeap}.
+ * <p>Every connection reads into one shared buffer. Only bytes that cannot be consumed yet are retained in a dedicated
+ * buffer, so an idle connection holds none. Retained input and queued replies have limits across all connections. Near
+ * a limit, each connection gets less, down to a minimum at which it is still served as fast as it reads and sends. A
+ * well-behaved client is never closed because of memory that others hold, except by {@link ClientHeap}.
  */
 public final class ClientConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
@@ -46,12 +46,12 @@ public final class ClientConnections {
     private final DeadClientDetector vanished;
     private final NanoClock clock;
     private final Chunk sharedInput = new Chunk(NetLimits.SHARED_INPUT_BYTES);
-    /** Apart from {@link #waitingForSmall}, because a small request must not wait behind a large one. */
+    /** Separate from {@link #waitingForSmall}, because a small request must not wait for a large one. */
     private final ArrayDeque<ClientConnection> waitingForLarge = new ArrayDeque<>();
 
     private final ArrayDeque<ClientConnection> waitingForSmall = new ArrayDeque<>();
     private final ArrayDeque<ClientConnection> waitingToLookAhead = new ArrayDeque<>();
-    /** Connections whose sockets are ready. Some may have to wait for the next turn. */
+    /** Connections whose sockets are ready. Some may have to wait for the next iteration. */
     private final ArrayDeque<ClientConnection> ready = new ArrayDeque<>();
     /** Connections that can make progress without new input. */
     private final ArrayDeque<ClientConnection> resumed = new ArrayDeque<>();
@@ -64,8 +64,8 @@ public final class ClientConnections {
     private int count;
     private int readBytes = NetLimits.CLIENT_READ_BYTES_PER_TURN;
     /**
-     * Bytes that the connection that joined {@link #waitingToLookAhead} last asked for. Taken for the whole queue; each
-     * connection checks for itself when it is woken.
+     * Bytes requested by the connection that most recently joined {@link #waitingToLookAhead}. The value stands in for
+     * the whole queue; each connection checks its own need when it is woken.
      */
     private int lookAheadBytes;
 
@@ -75,18 +75,18 @@ public final class ClientConnections {
     private long turnEndNs;
 
     /**
-     * @param memory the bounds on the buffers of all clients together
-     * @param clock tells how much of a turn is over
+     * @param memory the limits on the buffers of all clients together
+     * @param clock measures the time spent in an iteration
      */
     public ClientConnections(
             final Selector selector,
             final PendingWrites writes,
             final NetMemory memory,
-            final DeadClientDetector vanished,
+            final DeadClientDetector deadClientDetector,
             final NanoClock clock) {
         this.selector = selector;
         this.writes = writes;
-        this.vanished = vanished;
+        this.vanished = deadClientDetector;
         this.clock = clock;
         this.smallInputs = new BufferPool(memory.smallInputBytes(), NetLimits.CACHED_BYTES / 2);
         this.largeInputs = new BufferPool(memory.largeInputBytes(), NetLimits.CACHED_BYTES / 2);
@@ -98,7 +98,7 @@ public final class ClientConnections {
         nowNs = now;
     }
 
-    // The loop's calls.
+    // Called by the event loop.
 
     public void time(final long now) {
         nowNs = now;
@@ -108,17 +108,17 @@ public final class ClientConnections {
         begin(channel, Transport.plain(channel));
     }
 
-    /** A client has come through the gate, or has failed there. */
-    public void onPassed(final TlsHandshaker.Passed passed) {
-        if (passed.wire() != null) {
-            begin(passed.socket(), passed.wire());
-        } else if (passed.failure() != null) {
-            logForeign(passed.address(), passed.failure());
+    /** Takes over a client from the {@link TlsHandshaker}, or logs its failure. */
+    public void onPassed(final TlsHandshaker.Passed result) {
+        if (result.wire() != null) {
+            begin(result.socket(), result.wire());
+        } else if (result.failure() != null) {
+            logForeign(result.address(), result.failure());
         }
     }
 
-    private void begin(final SocketChannel channel, final Transport wire) {
-        final ClientConnection connection = new ClientConnection(this, channel, wire, writes);
+    private void begin(final SocketChannel channel, final Transport transport) {
+        final ClientConnection connection = new ClientConnection(this, channel, transport, writes);
         if (count == all.length) {
             all = Arrays.copyOf(all, 2 * count);
         }
@@ -131,17 +131,17 @@ public final class ClientConnections {
             connection.onFailure(e);
             return;
         }
-        if (wire.mayHoldBytes()) {
+        if (transport.mayHoldBytes()) {
             addReady(connection);
         }
     }
 
-    /** Whether a connection can be served without a wait. */
+    /** Whether any connection can be served without waiting. */
     public boolean hasWork() {
         return !resumed.isEmpty() || !ready.isEmpty();
     }
 
-    /** Queues a client whose socket is ready. The selector reports the socket again and again until it is served. */
+    /** Queues a client whose socket is ready. The selector keeps reporting the socket until it is served. */
     public void addReady(final ClientConnection connection) {
         if (!connection.isInReadyQueue) {
             connection.isInReadyQueue = true;
@@ -150,12 +150,12 @@ public final class ClientConnections {
     }
 
     /**
-     * Serves clients. Connections that had to stop with unparsed input or unwritten replies, and can go on now, come
-     * first; then those whose sockets are ready. Each of the two kinds has its own part of the turn, and is served in
-     * order of arrival. So members and heartbeats have their turn soon, however many clients there are, whatever they
-     * ask for, and however slow or busy the processor is. Clients that are left over are first in the next turn.
+     * Serves clients. Connections that can resume work on unparsed input or unwritten replies come first, followed by
+     * those whose sockets are ready. Each group has its own time budget and is served in order of arrival. Peers and
+     * heartbeats are therefore handled promptly, regardless of the number of clients, their requests, and the speed or
+     * load of the CPU. Clients that were not served come first in the next iteration.
      *
-     * @return how many were served
+     * @return the number of connections served
      */
     public int serve() {
         return resume() + readReady();
@@ -192,7 +192,7 @@ public final class ClientConnections {
         return due;
     }
 
-    /** Whether the connections that are being served have used up their part of the turn. */
+    /** Whether the group of connections being served has used up its time budget. */
     boolean isTurnOver() {
         return clock.nanoTime() - turnEndNs >= 0;
     }
@@ -204,14 +204,14 @@ public final class ClientConnections {
                         NetLimits.CLIENT_READ_BYTES_PER_TURN, NetLimits.READ_BYTES_PER_TURN / Math.max(1, readyCount)));
     }
 
-    /** Bytes that one connection may read in this turn. */
+    /** Returns the bytes that one connection may read in this iteration. */
     int readBytes() {
         return readBytes;
     }
 
     /**
-     * Closes clients that have vanished, and lingering connections whose time is over. Hands out free memory, and
-     * closes stalled clients that hold memory for which others wait.
+     * Closes dead clients and lingering connections that have expired. Grants free memory to waiting clients, and
+     * closes stalled clients that hold memory for which others are waiting.
      */
     public void fireTimers() {
         closeVanished(vanished.fireTimers(nowNs, count > 0));
@@ -233,7 +233,7 @@ public final class ClientConnections {
         grantLargeMemory();
     }
 
-    /** How long the loop may wait before something is due here. */
+    /** Returns the time until the next timer is due. */
     public long waitNs(final long now) {
         if (mayAnybodyLookAhead()) {
             return 0;
@@ -252,7 +252,7 @@ public final class ClientConnections {
         return count;
     }
 
-    /** Clients that are not read for want of memory or of slots for their requests; counted when asked for. */
+    /** Counts the clients whose reading is paused for lack of memory or request slots. */
     public int heldBack() {
         int heldBack = 0;
         for (int i = 0; i < count; i++) {
@@ -261,7 +261,7 @@ public final class ClientConnections {
         return heldBack;
     }
 
-    /** Closes all connections, without a last message to the clients. */
+    /** Closes all connections without sending a final message. */
     public void close() {
         while (count > 0) {
             all[count - 1].close();
@@ -270,14 +270,13 @@ public final class ClientConnections {
 
     // Memory.
 
-    /** Whether a client waits for memory. */
+    /** Whether any client is waiting for memory. */
     public boolean isAnybodyWaiting() {
         return !waitingForLarge.isEmpty() || !waitingForSmall.isEmpty();
     }
 
     /**
-     * Wakes as many connections as there is memory for, the longest waiting first. They take the memory only when they
-     * read.
+     * Wakes as many connections as there is memory for, in order of arrival. They take the memory only when they read.
      */
     private void grantLargeMemory() {
         long roomBytes = largeInputs.maxTakenBytes() - largeInputs.takenBytes();
@@ -294,9 +293,7 @@ public final class ClientConnections {
         }
     }
 
-    /**
-     * Wakes as many connections as there is memory for. One that needs little does not wait behind one that needs more.
-     */
+    /** Wakes as many connections as there is memory for. Smaller requests may overtake larger ones. */
     private void grantSmallMemory() {
         int grantedBytes = 0;
         for (int i = waitingForSmall.size(); i > 0; i--) {
@@ -314,7 +311,7 @@ public final class ClientConnections {
         for (int i = count - 1; i >= 0 && !remotes.isEmpty(); i--) {
             final ClientConnection connection = all[i];
             if (remotes.contains(Sockets.remote(connection.channel))) {
-                logForeign(connection, "vanished: has answered nothing for more than a minute");
+                logForeign(connection, "unreachable: no response for more than a minute");
                 connection.close();
             }
         }
@@ -326,23 +323,23 @@ public final class ClientConnections {
             final boolean wanted =
                     connection.holdsFrom(largeInputs) ? !waitingForLarge.isEmpty() : !waitingForSmall.isEmpty();
             if (wanted && connection.hasStalled(nowNs)) {
-                logForeign(connection, "too slow with what it began: others wait for the memory");
+                logForeign(connection, "too slow, and holding memory that other clients are waiting for");
                 connection.close();
             }
         }
     }
 
     /**
-     * Makes room for new clients, at the cost of those who don't log in.
+     * Makes room for new clients by closing those that have not authenticated in time.
      *
-     * @return how many were closed
+     * @return the number of connections closed
      */
     public int closeStrangers(final int most) {
         int closed = 0;
         for (int i = count - 1; i >= 0 && closed < most; i--) {
             final ClientConnection connection = all[i];
             if (connection.staysStranger(nowNs)) {
-                logForeign(connection, "has not logged in, and new clients wait for room");
+                logForeign(connection, "not authenticated, and new clients are waiting to connect");
                 connection.close();
                 closed++;
             }
@@ -350,18 +347,18 @@ public final class ClientConnections {
         return closed;
     }
 
-    /** Closes connections until their records of TLS fit into the heap. The one that has stood still longest goes first. */
+    /** Closes connections, longest stalled first, until the buffered TLS records fit within the heap limit. */
     void relieveHeap() {
         while (heap.isOverfull()) {
-            ClientConnection stillest = null;
+            ClientConnection longestStalled = null;
             for (int i = 0; i < count; i++) {
                 if (heap.mayGo(all[i].heapShare)
-                        && (stillest == null || all[i].lastMovedNs() - stillest.lastMovedNs() < 0)) {
-                    stillest = all[i];
+                        && (longestStalled == null || all[i].lastMovedNs() - longestStalled.lastMovedNs() < 0)) {
+                    longestStalled = all[i];
                 }
             }
-            logForeign(stillest, "too many TLS connections are stuck or not logged in; a larger -Xmx holds more");
-            stillest.close();
+            logForeign(longestStalled, "too many stalled or unauthenticated TLS connections; increase -Xmx");
+            longestStalled.close();
         }
     }
 
@@ -369,14 +366,14 @@ public final class ClientConnections {
         return heap;
     }
 
-    /** Whether a connection may take a large buffer now. A connection that has waited and was woken comes first. */
+    /** Whether a connection may take a large buffer now. A connection that was woken after waiting has priority. */
     boolean mayTakeLarge(final int bytes, final boolean hasWaited) {
         return (hasWaited || waitingForLarge.isEmpty()) && largeInputs.hasRoomFor(bytes);
     }
 
     /**
-     * Whether a connection may take a small buffer instead of the one it has. The last part of the memory is kept for
-     * connections that need little, so that many middling requests that are never finished do not hold up short ones.
+     * Whether a connection may replace its buffer with a small one of this size. The last quarter of the memory is
+     * reserved for the smallest requests, so that many unfinished medium-sized requests do not block them.
      */
     boolean mayTakeSmall(final int bytes, final int ownBytes) {
         final long most = smallInputs.maxTakenBytes();
@@ -385,7 +382,8 @@ public final class ClientConnections {
     }
 
     /**
-     * Whether a connection that is read only to see its end may take a buffer of this size instead of the one it has.
+     * Whether a connection that is read only to detect the end of its stream may replace its buffer with one of this
+     * size.
      */
     boolean mayLookAhead(final int bytes, final int ownBytes) {
         final long mostHere = smallInputs.maxTakenBytes() / 4;
@@ -393,10 +391,10 @@ public final class ClientConnections {
     }
 
     /**
-     * How many bytes a connection may read without knowing that they are needed. Some may have to be kept for long,
-     * behind a request that waits. Half of the memory for small requests is for such bytes, and each connection that
-     * reads gets a part of what is left of that half. So the other half stays free for clients that can make progress,
-     * however many have to wait. The least is {@link NetLimits#LEAST_READ_BYTES}, with which any client is served.
+     * Returns how many bytes a connection may read speculatively. Some may have to be retained for a long time, if they
+     * follow a blocked request. Half of the memory for small requests is available for such bytes, and each connection
+     * gets a fraction of what is left of that half. The other half thus stays free for clients that can make progress,
+     * however many are blocked. The minimum is {@link NetLimits#LEAST_READ_BYTES}, which is enough to serve any client.
      */
     int readAheadBytes() {
         final long leftBytes = smallInputs.maxTakenBytes() / 2 - smallInputs.takenBytes();
@@ -408,13 +406,13 @@ public final class ClientConnections {
         return !waitingToLookAhead.isEmpty() && mayLookAhead(lookAheadBytes, 0);
     }
 
-    /** Lets a connection wait until this much memory is free; then it goes on looking for the end of its input. */
+    /** Suspends a connection's look-ahead for the end of its stream until this much memory is free. */
     void waitToLookAhead(final ClientConnection connection, final int bytes) {
         lookAheadBytes = bytes;
         waitingToLookAhead.addLast(connection);
     }
 
-    /** Lets a connection wait, unread, until memory is free. */
+    /** Suspends reading from a connection until memory is free. */
     void waitForMemory(final ClientConnection connection) {
         final boolean small = isSmall(connection.memoryNeeded());
         (small ? waitingForSmall : waitingForLarge).addLast(connection);
@@ -429,13 +427,13 @@ public final class ClientConnections {
         return smallInputs.takenBytes() + largeInputs.takenBytes();
     }
 
-    /** The bound on {@link #inputBytes}. Beyond it each client may still have {@link NetLimits#LEAST_READ_BYTES}. */
+    /** The limit on {@link #inputBytes}. Beyond it, each client may still hold {@link NetLimits#LEAST_READ_BYTES}. */
     public long maxInputBytes() {
         return smallInputs.maxTakenBytes() + largeInputs.maxTakenBytes();
     }
 
     /**
-     * The pool for a buffer of this many unparsed bytes. Large and small requests have one each, so that they don't
+     * Returns the pool for this many unparsed bytes. Large and small requests have separate pools, so that they do not
      * compete.
      */
     BufferPool inputsFor(final int bytes) {
@@ -454,16 +452,16 @@ public final class ClientConnections {
         return outputs;
     }
 
-    /** The common buffer, empty. */
+    /** Clears and returns the shared input buffer. */
     Chunk sharedInput() {
         sharedInput.head = 0;
         sharedInput.tail = 0;
         return sharedInput;
     }
 
-    // What the connections ask.
+    // Called by the connections.
 
-    /** Lets a connection go on in one of the next turns, which begin at once. */
+    /** Schedules a connection to resume in an upcoming iteration. The loop does not block until then. */
     void addResumed(final ClientConnection connection) {
         resumed.addLast(connection);
     }

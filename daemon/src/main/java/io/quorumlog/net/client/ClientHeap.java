@@ -1,27 +1,27 @@
 package io.quorumlog.net.client;
 
 /**
- * Counts what the connections of clients take of the heap, and bounds it. The loop's thread only.
+ * Tracks and limits the heap memory that client connections use. Loop thread only.
  *
- * <p>Each connection takes a little for as long as it lives. New clients wait while there is no room for
- * that. A connection by TLS takes more while records are stuck in it. Records can't be refused beforehand, so a
- * connection is closed when they pass the bound.
+ * <p>Each connection uses a small fixed amount, and new clients wait while there is no room for it. A TLS connection
+ * uses more while it buffers records. Records cannot be refused in advance, so a connection is closed when they exceed
+ * the limit.
  */
 public final class ClientHeap {
-    /** For all else in a node: above all the slots of requests in flight, and handshakes. */
+    /** Reserved for the rest of the node, mainly the slots of in-flight requests and TLS handshakes. */
     private static final long OTHER_BYTES = 36L * 1024 * 1024;
 
-    // Of a connection at rest, as measured; the second with a certificate of its client.
+    // Measured sizes of an idle connection. The TLS size includes a client certificate.
     private static final int PLAIN_BYTES = 2_400;
     private static final int ENCRYPTED_BYTES = 10_000;
 
     /**
-     * Java's engine keeps this much of an unfinished message of TLS itself, and does not tell. No library sends such a
-     * message, so it is counted only for clients that have not logged in.
+     * The JDK's TLS engine buffers up to this much of an incomplete TLS message internally, without reporting it. No
+     * library sends such a message, so this is counted only for unauthenticated clients.
      */
     private static final int UNSEEN_BYTES = 32 * 1024;
 
-    /** What one connection was last counted with. */
+    /** The amounts currently counted for one connection. */
     static final class Share {
         private final int lastingBytes;
         private int stuckBytes;
@@ -38,20 +38,20 @@ public final class ClientHeap {
     private long stuckBytes;
     private long strangersBytes;
 
-    /** @param heapBytes the largest heap that the JVM allows */
+    /** @param heapBytes the JVM's maximum heap size */
     ClientHeap(final long heapBytes) {
         this.heapBytes = heapBytes;
         this.mostBytes = Math.max(heapBytes - OTHER_BYTES, heapBytes / 3);
     }
 
-    /** Whether a port without TLS may accept one more client. Nothing is kept for records and handshakes there. */
+    /** Whether a port without TLS may accept another client. No memory is reserved for records and handshakes. */
     public boolean hasRoomWithoutTls() {
         return lastingBytes < heapBytes / 6 * 5;
     }
 
-    /** Whether a port with TLS may accept one more client, beside so many that wait in the {@link TlsHandshaker}. */
-    public boolean hasRoom(final int guests) {
-        return lastingBytes + (long) guests * ENCRYPTED_BYTES < mostBytes / 4 * 3;
+    /** Whether a port with TLS may accept another client, given the number pending in the {@link TlsHandshaker}. */
+    public boolean hasRoom(final int pendingHandshakes) {
+        return lastingBytes + (long) pendingHandshakes * ENCRYPTED_BYTES < mostBytes / 4 * 3;
     }
 
     Share open(final boolean isEncrypted) {
@@ -61,15 +61,15 @@ public final class ClientHeap {
     }
 
     /**
-     * Counts a connection by TLS anew.
+     * Updates the amounts counted for a TLS connection.
      *
-     * @param recordBytes of the buffers that it holds
-     * @param isStranger whether its client has yet to log in
+     * @param recordBytes size of the record buffers that the connection holds
+     * @param isUnauthenticated whether the client has yet to authenticate
      */
-    void count(final Share share, final int recordBytes, final boolean isStranger) {
+    void count(final Share share, final int recordBytes, final boolean isUnauthenticated) {
         add(share, -1);
-        share.stuckBytes = recordBytes + (isStranger ? UNSEEN_BYTES : 0);
-        share.isStranger = isStranger;
+        share.stuckBytes = recordBytes + (isUnauthenticated ? UNSEEN_BYTES : 0);
+        share.isStranger = isUnauthenticated;
         add(share, 1);
     }
 
@@ -89,8 +89,9 @@ public final class ClientHeap {
     }
 
     /**
-     * Whether this connection is among those of which one is closed. Strangers go first, so that they can't drive users
-     * away. An eighth of the bound is left to them, so that users who are stuck can't keep others from logging in.
+     * Whether this connection is a candidate for eviction. Unauthenticated clients are evicted first, so that they
+     * cannot displace authenticated ones. They may keep an eighth of the limit, so that stalled authenticated clients
+     * cannot prevent others from authenticating.
      */
     boolean mayGo(final Share share) {
         return share.stuckBytes > 0 && share.isStranger == strangersBytes > mostBytes / 8;

@@ -11,12 +11,13 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the clients that have vanished while something was on its way to them. Keepalive does not find those: the
- * kernel probes idle connections only, and goes on sending on the others for some 15 minutes. A client that merely does
- * not read is not one of them, because its kernel answers.
+ * Detects clients that died while data was in flight to them. TCP keepalive does not detect these: the kernel probes
+ * only idle connections, and retransmits on the others for about 15 minutes. A client that merely does not read is not
+ * considered dead, because its kernel still responds.
  *
- * <p>So the kernel's own table is searched now and then, on another thread. A client is gone if the kernel waited for
- * it in every search of a long time, without one answer between them. All but {@link #run} is for the loop's thread.
+ * <p>A background thread periodically scans the kernel's socket table. A client is dead if every scan over a long
+ * period found the kernel waiting for it, with no response in between. All methods except {@link #run} must be called
+ * on the loop thread.
  */
 public final class DeadClientDetector implements Runnable {
     private static final Set<InetSocketAddress> NONE = Set.of();
@@ -28,12 +29,12 @@ public final class DeadClientDetector implements Runnable {
     private final Runnable wakeup;
     private long nextLookNs;
     private boolean isLooking;
-    /** Set by the other thread, taken by the loop's. */
+    /** Set by the background thread and consumed by the loop thread. */
     private volatile Set<InetSocketAddress> found;
-    /** Clients that did not answer in the last search; for the other thread only. */
+    /** Clients that were unresponsive in the last scan. Background thread only. */
     private Map<InetSocketAddress, Silence> silent = new HashMap<>();
 
-    /** @param localPort that of the clients */
+    /** @param localPort the client port */
     public DeadClientDetector(
             final SocketTable table,
             final int localPort,
@@ -49,7 +50,8 @@ public final class DeadClientDetector implements Runnable {
     }
 
     /**
-     * Begins a search if it is time and there are clients. Gives the clients that the last search found; usually none.
+     * Starts a scan if one is due and there are clients. Returns the dead clients that the last scan found, usually
+     * none.
      */
     Set<InetSocketAddress> fireTimers(final long nowNs, final boolean hasClients) {
         final Set<InetSocketAddress> result = found;
@@ -67,20 +69,20 @@ public final class DeadClientDetector implements Runnable {
         return result == null ? NONE : result;
     }
 
-    /** How long the loop may wait before something is due here. */
+    /** Returns the time until the next timer is due. */
     long waitNs(final long nowNs, final boolean hasClients) {
         return hasClients && !isLooking ? Math.max(0, nextLookNs - nowNs) : Long.MAX_VALUE;
     }
 
     @Override
     public void run() {
-        Set<InetSocketAddress> vanished = NONE;
+        Set<InetSocketAddress> dead = NONE;
         try {
-            vanished = look(nanoClock.getAsLong());
+            dead = look(nanoClock.getAsLong());
         } catch (IOException | RuntimeException e) {
-            silent.clear(); // An unreadable table tells nothing. The clients are found when the kernel gives up.
+            silent.clear(); // The table is unreadable. Dead clients are detected when the kernel gives up.
         } finally {
-            found = vanished;
+            found = dead;
             wakeup.run();
         }
     }
@@ -88,24 +90,24 @@ public final class DeadClientDetector implements Runnable {
     private Set<InetSocketAddress> look(final long nowNs) throws IOException {
         final Map<InetSocketAddress, Silence> before = silent;
         final Map<InetSocketAddress, Silence> now = new HashMap<>();
-        final Set<InetSocketAddress> vanished = new HashSet<>();
+        final Set<InetSocketAddress> dead = new HashSet<>();
         table.forUnanswered(localPort, (remote, isRetransmitted, unanswered) -> {
-            // Packet loss alone causes some retransmissions. A probe is repeated only after up to two minutes, so the
-            // first one counts.
+            // Ordinary packet loss causes a few retransmissions. A zero-window probe is repeated only after up to two
+            // minutes, so the first unanswered probe already counts.
             if (isRetransmitted && unanswered < NetLimits.VANISHED_RETRANSMISSIONS) {
                 return;
             }
             final Silence earlier = before.get(remote);
-            // An answer would have reset the count.
-            final boolean goesOn = earlier != null && unanswered >= earlier.unanswered;
-            final Silence silence = new Silence(goesOn ? earlier.sinceNs : nowNs, unanswered);
+            // A response would have reset the count.
+            final boolean isStillSilent = earlier != null && unanswered >= earlier.unanswered;
+            final Silence silence = new Silence(isStillSilent ? earlier.sinceNs : nowNs, unanswered);
             now.put(remote, silence);
             if (nowNs - silence.sinceNs >= NetLimits.VANISHED_SILENCE_NS) {
-                vanished.add(remote);
+                dead.add(remote);
             }
         });
         silent = now;
-        return vanished;
+        return dead;
     }
 
     private record Silence(long sinceNs, int unanswered) {}

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The kernel's table of TCP connections (Linux, proc(5): {@code /proc/net/tcp}). It tells what no call of Java's does:
- * how often in a row something was sent to the other end without an answer. Not for the loop's thread, as it can be
- * long.
+ * Reads the Linux kernel's TCP connection table ({@code /proc/net/tcp}, see proc(5)). It provides what no Java API
+ * does: the number of consecutive unanswered transmissions on a connection. The table can be long, so do not read it on
+ * the loop thread.
  */
 public final class SocketTable {
     private static final List<Path> SYSTEM = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
@@ -29,7 +29,7 @@ public final class SocketTable {
 
     private final List<Path> files;
 
-    /** The system's own; empty where there is none. */
+    /** Uses the system's table, which is treated as empty if it does not exist. */
     public SocketTable() {
         this(SYSTEM);
     }
@@ -38,26 +38,26 @@ public final class SocketTable {
         this.files = files;
     }
 
-    /** One connection that waits for an answer. */
+    /** Receives each connection that is waiting for a response. */
     interface Visitor {
         /**
-         * @param remote the other end
-         * @param isRetransmitted whether data is sent again and again; else a closed window is probed
-         * @param unanswered how often in a row so far, at least 1
+         * @param remote the remote address
+         * @param isRetransmitted true if data is being retransmitted, false if a zero window is being probed
+         * @param unanswered the number of consecutive unanswered transmissions, at least 1
          */
         void onUnanswered(InetSocketAddress remote, boolean isRetransmitted, int unanswered);
     }
 
-    /** Shows the connections of a local port that have sent something, and were not answered yet. */
+    /** Visits the connections on a local port that have unanswered transmissions. */
     void forUnanswered(final int localPort, final Visitor visitor) throws IOException {
         for (final Path file : files) {
             try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.US_ASCII)) {
-                lines.readLine(); // the heading
+                lines.readLine(); // skip the header
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     visit(BLANKS.split(line.strip()), localPort, visitor);
                 }
             } catch (NoSuchFileException e) {
-                continue; // another system, or one without IPv6
+                continue; // not Linux, or no IPv6
             }
         }
     }
@@ -82,7 +82,7 @@ public final class SocketTable {
         return Integer.parseInt(address.substring(address.indexOf(':') + 1), 16);
     }
 
-    /** Words of four bytes in the machine's order, each in hexadecimal. */
+    /** Parses an address that is written as hexadecimal four-byte words in native byte order. */
     private static InetSocketAddress address(final String text) throws UnknownHostException {
         final int end = text.indexOf(':');
         final ByteBuffer bytes = ByteBuffer.allocate(end / 2).order(ByteOrder.nativeOrder());

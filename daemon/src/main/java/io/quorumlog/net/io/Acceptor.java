@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections on one port, a limited number per turn, and hands them on. It pauses for a moment while there
- * is no room for more; otherwise the selector would report the waiting connections in every turn. They stay in the
- * kernel's queue.
+ * Accepts a limited number of connections per loop iteration on one port, and passes them to a consumer. While there is
+ * no capacity for more, it pauses briefly, because the selector would otherwise report the waiting connections in every
+ * iteration. They stay in the kernel's backlog.
  */
 public final class Acceptor implements SelectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
@@ -31,25 +31,25 @@ public final class Acceptor implements SelectionHandler {
     private long resumeNs;
 
     /**
-     * @param purpose "client" or "peer", for the log
-     * @param acceptsPerTurn the limit, so that a flood of connections does not hold up those that are there
-     * @param lack says what is lacking for one more connection; null if nothing is
-     * @param makeRoom runs before each pause in which a connection waits for what is lacking
+     * @param purpose "client" or "peer", for log messages
+     * @param acceptsPerIteration keeps a connection flood from delaying established connections
+     * @param missingResource describes the resource that is missing for another connection, or returns null
+     * @param makeRoom runs before each pause that is caused by a missing resource
      */
     public Acceptor(
             final String purpose,
             final ServerSocketChannel server,
             final Selector selector,
             final Consumer<SocketChannel> accepted,
-            final int acceptsPerTurn,
-            final Supplier<String> lack,
+            final int acceptsPerIteration,
+            final Supplier<String> missingResource,
             final Runnable makeRoom)
             throws IOException {
         this.purpose = purpose;
         this.server = server;
         this.accepted = accepted;
-        this.acceptsPerTurn = acceptsPerTurn;
-        this.lack = lack;
+        this.acceptsPerTurn = acceptsPerIteration;
+        this.lack = missingResource;
         this.makeRoom = makeRoom;
         this.key = server.register(selector, SelectionKey.OP_ACCEPT, this);
     }
@@ -62,7 +62,7 @@ public final class Acceptor implements SelectionHandler {
         for (int i = 0; i < acceptsPerTurn; i++) {
             final String lacking = lack.get();
             if (lacking != null) {
-                // Only in the first round is it certain that somebody waits. Else the next turn tells.
+                // Only on the first pass is a connection known to be waiting. Otherwise the next select will tell.
                 if (i == 0) {
                     makeRoom.run();
                     pause(nowNs, lacking);
@@ -82,7 +82,7 @@ public final class Acceptor implements SelectionHandler {
             try {
                 Sockets.configure(channel);
             } catch (IOException e) {
-                // The other end has gone already.
+                // The remote end has already disconnected.
                 Sockets.closeQuietly(channel);
                 continue;
             }
@@ -90,7 +90,7 @@ public final class Acceptor implements SelectionHandler {
         }
     }
 
-    /** Not called for the failure of a single connection: {@link #onReady} handles that itself. */
+    /** Not called when a single connection fails, which {@link #onReady} handles itself. */
     @Override
     public void onFailure(final Exception reason) {
         throw new IllegalStateException(purpose + " port failed", reason);
@@ -109,7 +109,7 @@ public final class Acceptor implements SelectionHandler {
         }
     }
 
-    /** Accepts again once a pause is over. */
+    /** Resumes accepting once the pause has ended. */
     public void fireTimers(final long nowNs) {
         if (isPaused && nowNs - resumeNs >= 0 && key.isValid()) {
             isPaused = false;
@@ -117,12 +117,12 @@ public final class Acceptor implements SelectionHandler {
         }
     }
 
-    /** How long the loop may wait before something is due here. */
+    /** Returns the time until the next timer is due. */
     public long waitNs(final long nowNs) {
         return isPaused ? Math.max(0, resumeNs - nowNs) : Long.MAX_VALUE;
     }
 
-    /** Closes the port: it refuses new connections from now on. */
+    /** Closes the port, so that new connections are refused. */
     public void close() {
         isPaused = false;
         Sockets.closeQuietly(server);

@@ -1,19 +1,19 @@
 package io.quorumlog.net.io;
 
 /**
- * Direct buffers of a few sizes. A buffer is taken while it holds bytes in transit, and is returned right after. Used
- * by the loop's thread; allocates only if no fitting buffer is free.
+ * A pool of direct buffers in a few size classes. A buffer is taken only while it holds bytes in transit. Loop thread
+ * only; allocates only if no suitable buffer is free.
  *
- * <p>Callers must respect the bound on taken bytes: they ask {@link #hasRoomFor} before they begin something that can
- * still be put off. {@link #take} itself always gives a buffer, so that a reply that must be written is written.
+ * <p>Callers enforce the limit on taken bytes, by checking {@link #hasRoomFor} before they start work that can be
+ * deferred. {@link #take} always succeeds, so that a mandatory reply can always be written.
  */
 public final class BufferPool {
-    /** The smallest size. Each of the small sizes is four times the one before. */
+    /** The smallest size class. Each small class is four times the previous one. */
     private static final int SMALLEST_BYTES = 1024;
 
     private static final int LARGEST_SMALL_BYTES = 64 * 1024;
 
-    /** Sizes above the small ones are multiples of this. */
+    /** Sizes above the small classes are multiples of this value. */
     private static final int STEP_BYTES = 16 * 1024;
 
     private static final int SMALL_SIZES = 4;
@@ -30,7 +30,7 @@ public final class BufferPool {
         this.maxFreeBytes = maxFreeBytes;
     }
 
-    /** Size of the buffer that {@link #take} gives for so many bytes. */
+    /** Returns the capacity that {@link #take} uses for the given number of bytes. */
     public static int capacityFor(final int bytes) {
         int capacity = SMALLEST_BYTES;
         while (capacity < bytes && capacity < LARGEST_SMALL_BYTES) {
@@ -39,12 +39,12 @@ public final class BufferPool {
         return capacity >= bytes ? capacity : (bytes + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
     }
 
-    /** Whether so many more bytes stay within the bound. */
+    /** Whether taking this many more bytes stays within the limit. */
     public boolean hasRoomFor(final int bytes) {
         return takenBytes + capacityFor(bytes) <= maxTakenBytes;
     }
 
-    /** Whether the taken bytes have reached the bound. */
+    /** Whether the taken bytes have reached the limit. */
     public boolean isExhausted() {
         return takenBytes >= maxTakenBytes;
     }
@@ -53,14 +53,14 @@ public final class BufferPool {
         return maxTakenBytes;
     }
 
-    /** Bytes of all buffers that are taken. */
+    /** Returns the total capacity of all buffers in use. */
     public long takenBytes() {
         return takenBytes;
     }
 
     /**
-     * Allocates free buffers in advance, so that their first use does not wait for the kernel to provide the memory and
-     * for the JVM to clear it.
+     * Preallocates free buffers, so that their first use does not wait for the kernel to provide the memory and for the
+     * JVM to zero it.
      */
     public void prepare(final int count, final int bytes) {
         for (int i = 0; i < count; i++) {
@@ -70,7 +70,7 @@ public final class BufferPool {
         }
     }
 
-    /** Gives an empty buffer of at least so many bytes. */
+    /** Returns an empty buffer with at least the given capacity. */
     public Chunk take(final int bytes) {
         final int capacity = capacityFor(bytes);
         takenBytes += capacity;
@@ -78,14 +78,14 @@ public final class BufferPool {
         if (chunk == null) {
             return new Chunk(capacity);
         }
-        // A free large buffer may be a little larger than asked for. It counts with its real size.
+        // A reused large buffer may be slightly larger than requested. Count its actual size.
         takenBytes += chunk.capacity() - capacity;
         freeBytes -= chunk.capacity();
         chunk.next = null;
         return chunk;
     }
 
-    /** Takes a buffer back. The caller must not use it any more. */
+    /** Returns a buffer to the pool. The caller must not use it afterwards. */
     public void release(final Chunk chunk) {
         takenBytes -= chunk.capacity();
         chunk.head = 0;
@@ -115,7 +115,7 @@ public final class BufferPool {
         return chunk;
     }
 
-    /** The list is short: its buffers fit in {@link #maxFreeBytes}. */
+    /** A linear search is enough, because {@link #maxFreeBytes} keeps the list short. */
     private Chunk takeLarge(final int capacity) {
         Chunk before = null;
         for (Chunk chunk = freeLarge; chunk != null; before = chunk, chunk = chunk.next) {

@@ -5,17 +5,17 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A direct buffer of a {@link BufferPool}, and the range of it that holds bytes. Owned by the code that took it; the
- * loop's thread only.
+ * A direct buffer from a {@link BufferPool}, with the range that holds data. Owned by the code that took it. Loop
+ * thread only.
  */
 public final class Chunk {
     final ByteBuffer bytes;
     public final UnsafeBuffer buffer;
     /** Offset of the first byte held; at most {@link #tail}. */
     public int head;
-    /** Offset behind the last byte held. */
+    /** Offset after the last byte held. */
     public int tail;
-    /** The next chunk in the list that this one is in. */
+    /** The next chunk in the free list or output queue. */
     Chunk next;
 
     public Chunk(final int capacity) {
@@ -35,7 +35,7 @@ public final class Chunk {
         return bytes.capacity() - tail;
     }
 
-    /** Moves the bytes held to the front, so that all free room is behind them. */
+    /** Moves the data to the front, so that all free space follows it. */
     public void moveToFront() {
         if (head > 0) {
             final int length = length();
@@ -45,19 +45,17 @@ public final class Chunk {
         }
     }
 
-    /** The bytes held, for a write. */
+    /** Returns the data, for a socket write. */
     ByteBuffer content() {
         return bytes.limit(tail).position(head);
     }
 
-    /** The room behind the bytes held, for a read. */
+    /** Returns the free space after the data, for a socket read. */
     public ByteBuffer space() {
         return bytes.limit(bytes.capacity()).position(tail);
     }
 
-    /**
-     * Gives the memory back to the system. Code that still uses {@link #buffer} fails at its bounds check from now on.
-     */
+    /** Frees the native memory. Any later access to {@link #buffer} fails its bounds check. */
     void free() {
         buffer.wrap(0, 0);
         BufferUtil.free(bytes);

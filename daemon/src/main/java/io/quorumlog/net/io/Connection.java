@@ -8,8 +8,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
 /**
- * A socket, and the bytes that wait to be written to it. All bytes queued in a turn are written together at its end.
- * The loop watches for readiness to write only while the socket has not taken all of them. The loop's thread only.
+ * A socket and its queued output. All bytes queued in a loop iteration are written together at the end of that
+ * iteration. The loop selects for writability only while the socket has not accepted all of them. Loop thread only.
  */
 public abstract class Connection implements SelectionHandler {
     public final SocketChannel channel;
@@ -23,9 +23,9 @@ public abstract class Connection implements SelectionHandler {
     private boolean isSocketFull;
 
     public Connection(
-            final SocketChannel channel, final Transport wire, final OutputBuffer output, final PendingWrites writes) {
+            final SocketChannel channel, final Transport transport, final OutputBuffer output, final PendingWrites writes) {
         this.channel = channel;
-        this.wire = wire;
+        this.wire = transport;
         this.output = output;
         this.writes = writes;
     }
@@ -43,7 +43,7 @@ public abstract class Connection implements SelectionHandler {
         return wire;
     }
 
-    /** To be called when the connection has begun to speak TLS, before any byte has gone by the old wire. */
+    /** Switches the connection to TLS. Must be called before any byte has passed through the previous transport. */
     public final void wire(final Transport encrypted) {
         wire = encrypted;
     }
@@ -52,7 +52,7 @@ public abstract class Connection implements SelectionHandler {
         return (key.readyOps() & operation) != 0;
     }
 
-    /** Says whether readiness for an operation is to wake the loop. */
+    /** Sets whether readiness for the operation wakes the loop. */
     public final void interestIn(final int operation, final boolean on) {
         final int wanted = on ? interest | operation : interest & ~operation;
         if (wanted != interest && open) {
@@ -62,19 +62,19 @@ public abstract class Connection implements SelectionHandler {
     }
 
     /**
-     * Reads what is there.
+     * Reads the available bytes.
      *
-     * @return 0 if there is nothing now; -1 at the end
+     * @return the number of bytes read, which may be 0; -1 at the end of the stream
      */
     public final int read(final ByteBuffer space) throws IOException {
         final int count = wire.read(space);
         if (wire.hasUnwritten()) {
-            outputQueued(); // TLS answers by itself when the other end changes its keys.
+            outputQueued(); // TLS responds on its own to a key update from the remote end.
         }
         return count;
     }
 
-    /** To be called after something was queued. */
+    /** Must be called after output was queued. */
     public final void outputQueued() {
         if (!isListed && !isSocketFull && open) {
             isListed = true;
@@ -82,7 +82,7 @@ public abstract class Connection implements SelectionHandler {
         }
     }
 
-    /** To be called when the socket takes bytes again. */
+    /** Must be called when the socket becomes writable again. */
     public final void socketTakesMore() {
         if (isSocketFull) {
             isSocketFull = false;
@@ -90,7 +90,7 @@ public abstract class Connection implements SelectionHandler {
         }
     }
 
-    /** Writes as much of the queue as possible. An error of this connection is not thrown; it ends the connection. */
+    /** Writes as much queued output as possible. A connection error closes the connection and is not thrown. */
     final void write(final ByteBuffer[] gather) {
         isListed = false;
         if (!open) {
@@ -105,10 +105,10 @@ public abstract class Connection implements SelectionHandler {
         }
     }
 
-    /** What waits has been written, or as much of it as the socket took. */
+    /** Called after the queued output was written, or as much of it as the socket accepted. */
     public abstract void onWritten() throws IOException;
 
-    /** Frees the socket and its buffers. Events that the selector still reports for it must be ignored. */
+    /** Closes the socket and releases its buffers. Events that the selector still reports for it must be ignored. */
     public final void closeSocket() {
         if (open) {
             open = false;

@@ -1,8 +1,8 @@
 package io.quorumlog.net.io;
 
 /**
- * Bounds how many lines one kind of event puts into the log: a few at once, then one per interval. Omitted lines are
- * counted, and the next line gives the count. Time is handed in.
+ * Limits the log lines for one kind of event to a burst, then one per interval. Suppressed lines are counted, and the
+ * next line reports the count. The caller supplies the time.
  */
 public final class LogRateLimiter {
     private final int burst;
@@ -13,8 +13,8 @@ public final class LogRateLimiter {
     private boolean used;
 
     /**
-     * @param burst lines at once after a quiet time
-     * @param intervalNs after how long one more is allowed
+     * @param burst number of lines allowed at once after a quiet period
+     * @param intervalNs time after which one more line is allowed
      */
     public LogRateLimiter(final int burst, final long intervalNs) {
         this.burst = burst;
@@ -22,7 +22,7 @@ public final class LogRateLimiter {
         this.permits = burst;
     }
 
-    /** Whether a line may be written now; if not, it is counted. */
+    /** Returns true if a line may be logged now. Otherwise counts the line as suppressed. */
     public boolean permits(final long nowNs) {
         if (!used) {
             used = true;
@@ -41,10 +41,10 @@ public final class LogRateLimiter {
         return true;
     }
 
-    /** The text to append to a line: how many lines like it were omitted before it. Resets the count. */
+    /** Returns a suffix that reports how many lines were suppressed, if any, and resets the count. */
     public String omitted() {
         final long count = omitted;
         omitted = 0;
-        return count == 0 ? "" : " (and " + count + " more before)";
+        return count == 0 ? "" : " (similar messages suppressed: " + count + ")";
     }
 }

@@ -4,202 +4,200 @@ import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.command.ReplyOutput;
 import java.util.concurrent.TimeUnit;
 
-/** Every bound of the sockets, with its reason. The static initialiser checks how they relate. */
+/** All network limits and timeouts, each with its rationale. The static initializer checks their relationships. */
 public final class NetLimits {
-    /** Connections that the kernel may hold before they are accepted. After a start all clients may connect at once. */
+    /** The listen backlog. It is large because all clients may connect at once after a start. */
     public static final int ACCEPT_BACKLOG = 4096;
 
-    /** Clients accepted in one turn, so that a flood of them does not hold up those that are there. */
+    /** Clients accepted per loop iteration, so that a connection flood does not delay established connections. */
     public static final int ACCEPTS_PER_TURN = 64;
 
     /**
-     * How long a client has for its first bytes, and for its login, while new ones wait for room. It is less than a call of
-     * the Java client waits.
+     * How long a client has to send its first bytes, and to authenticate, while new clients are waiting for capacity.
+     * This is shorter than the Java client's call timeout.
      */
     public static final long NEWCOMER_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long nothing is accepted after accepting failed (no descriptors left): long enough not to be spinning. */
+    /** The pause after a failed accept (out of file descriptors), which keeps the loop from spinning. */
     static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Seconds of silence after which the kernel probes a connection. */
+    /** Idle time after which the kernel sends TCP keepalive probes. */
     static final int KEEP_ALIVE_IDLE_SECONDS = 60;
-    /** Seconds between two of these probes. */
+    /** Interval between keepalive probes. */
     static final int KEEP_ALIVE_INTERVAL_SECONDS = 15;
-    /** Probes without an answer after which the connection counts as broken. */
+    /** Number of unanswered probes after which the connection is considered broken. */
     static final int KEEP_ALIVE_PROBES = 6;
 
-    /**
-     * How often the kernel's table is searched for clients that don't answer. Rarely, because it takes a millisecond or
-     * more.
-     */
+    /** Interval between scans of the kernel's socket table for dead clients. A scan takes a millisecond or more. */
     public static final long VANISHED_LOOK_NS = TimeUnit.SECONDS.toNanos(20);
-    /** A client counts as silent after this many retransmissions in a row, which take a second or two. */
+    /** A client is considered silent after this many consecutive retransmissions, which take a second or two. */
     public static final int VANISHED_RETRANSMISSIONS = 3;
-    /** A client that was silent in every search for this long is gone. */
+    /** A client is considered dead after it has been silent in every scan for this long. */
     public static final long VANISHED_SILENCE_NS = TimeUnit.SECONDS.toNanos(80);
 
-    /** A vanished client must be found within this time. */
+    /** A dead client must be detected within this time. */
     private static final int VANISHED_SECONDS = 180;
 
     /**
-     * Most bytes of a client in the common buffer: those of one read, and those that were left unconsumed before. The
-     * longest inline command fits, with its end. Requests that need more are read into a buffer of their own.
+     * Size of the shared input buffer, which holds one read plus the client's previously unconsumed bytes. The longest
+     * inline command fits, including its line terminator. Larger requests are read into a dedicated buffer.
      */
     public static final int SHARED_INPUT_BYTES = 68 * 1024;
 
     /**
-     * Bytes that are read from a client even if all memory for unparsed bytes is taken and the client holds none of it.
-     * So small requests are served whatever others hold, and the bytes that each client may leave over stay few.
+     * Bytes read from a client even if input memory is exhausted and the client holds none of it. Small requests are
+     * thus served regardless of other clients, and each client can leave only a few bytes unconsumed.
      */
     public static final int LEAST_READ_BYTES = 1024;
 
-    /** A request of this length is served as long as any memory for small ones is left. */
+    /** A request up to this size is served as long as any memory for small requests is left. */
     public static final int LITTLE_INPUT_BYTES = 4 * 1024;
 
     /**
-     * Most bytes kept behind a READ that blocks. They are read to see the end of the stream, which ends the READ. If
-     * the client has sent more, or memory is not plentiful, that end is seen only when the READ is answered.
+     * Maximum bytes buffered after a blocking READ. They are read to detect the end of the stream, which ends the READ.
+     * If the client has sent more, or memory is scarce, the end is detected only after the READ is answered.
      */
     public static final int LOOK_AHEAD_BYTES = 1024 * 1024;
 
-    /** Most bytes read from a client in one turn before the others have theirs. */
+    /** Maximum bytes read from one client per iteration, before the other clients are served. */
     public static final int CLIENT_READ_BYTES_PER_TURN = 256 * 1024;
 
     /**
-     * How long clients are read in one turn; the rest waits for the next one. A turn must stay short against a
-     * heartbeat's interval, however slow the processor is.
+     * Time per iteration for reading from clients; the remaining clients wait for the next iteration. An iteration must
+     * stay short compared with the heartbeat interval, however slow the CPU is.
      */
     public static final long READY_NS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
-     * How long connections that can make progress without new input are served in one turn. Above all these are clients
-     * that read old entries: there is always more for them, and every append waits for three of their turns.
+     * Time per iteration for connections that can make progress without new input. These are mostly clients that read
+     * old entries: they always have more work, and every append waits for three such iterations.
      */
     public static final long RESUMED_NS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
-     * Bytes read from all clients in one turn. They take some milliseconds, in which heartbeats and short requests
-     * wait.
+     * Bytes read from all clients per iteration. Processing them takes a few milliseconds, during which heartbeats and
+     * short requests wait.
      */
     public static final int READ_BYTES_PER_TURN = 4 * 1024 * 1024;
 
     /**
-     * Bytes that may be read from each client in one turn, however many clients are ready. With less, most of the turn
-     * would go to waiting for sockets.
+     * Minimum read budget per client and iteration, however many clients are ready. With less, socket overhead would
+     * dominate the iteration.
      */
     public static final int LEAST_CLIENT_READ_BYTES_PER_TURN = 16 * 1024;
 
     /**
-     * Bytes read from a peer in one turn. A leader's batch may take a few turns, because heartbeats must not wait for
-     * all of it.
+     * Bytes read from one peer per iteration. A leader's batch may take several iterations, because heartbeats must not
+     * wait for all of it.
      */
     public static final int PEER_READ_BYTES_PER_TURN = 1024 * 1024;
 
-    /** Bytes written to one socket in one turn. */
+    /** Bytes written to one socket per iteration. */
     static final int WRITE_BYTES_PER_TURN = 1024 * 1024;
 
-    /** Buffers of one gathering write. */
+    /** Maximum number of buffers in one gathering write. */
     public static final int BUFFERS_PER_WRITE = 16;
 
     /**
-     * First buffer of a client's output, unless memory is short. Most replies of a turn fit, and a stuck client holds
-     * little.
+     * Size of a client's first output buffer, unless memory is scarce. An iteration's replies usually fit, and a
+     * stalled client holds little memory.
      */
     public static final int FIRST_OUTPUT_CHUNK_BYTES = 4 * 1024;
-    /** Largest buffer of a client's output. */
+    /** Maximum size of one client output buffer. */
     public static final int LARGEST_OUTPUT_CHUNK_BYTES = 64 * 1024;
 
     /**
-     * Entries are put into a client's output while less than this is queued: enough to keep a socket busy for a turn.
+     * Entries are added to a client's output while fewer bytes than this are queued. That is enough to keep a socket
+     * busy for one iteration.
      */
     public static final int ENTRY_OUTPUT_BYTES = 64 * 1024;
 
     /**
-     * Bytes of replies queued for a client, above which its requests are no longer read. A million small replies fit: a
-     * client may send a million requests before it reads the first reply.
+     * Queued reply bytes above which a client's requests are no longer read. A million small replies fit, so a client
+     * may pipeline a million requests before it reads the first reply.
      */
     public static final int CLIENT_OUTPUT_BYTES = 16 * 1024 * 1024;
 
     /**
-     * Bytes of replies queued for all clients, if there is memory for so much. Above it, each client may have only
+     * Limit on the queued reply bytes of all clients, memory permitting. Above it, each client may queue only
      * {@link #LEAST_OUTPUT_BYTES}.
      */
     static final long ALL_OUTPUT_BYTES = 32L * 1024 * 1024;
 
     /**
-     * Bytes of replies that each client may have queued, whatever the others have: it is served as fast as it reads.
-     * One short reply may come on top. No memory is set apart for this, because a connection by itself costs as much.
+     * Reply bytes that a client may queue regardless of other clients, so that it is served as fast as it reads. One
+     * short reply may exceed this. No memory is reserved for it, because the connection itself costs as much.
      */
     public static final int LEAST_OUTPUT_BYTES = 4 * 1024;
 
     /**
-     * Unparsed bytes of all clients whose requests are too large for the common buffer, unless two of the largest need
-     * more.
+     * Limit on the unparsed bytes of all requests that are too large for the shared buffer. It is raised if two
+     * maximum-size requests need more.
      */
     static final long ALL_LARGE_INPUT_BYTES = 16L * 1024 * 1024;
 
-    /** Free buffers that a pool keeps; what is above goes back to the system. */
+    /** Bytes of free buffers that a pool caches. Any excess is freed. */
     public static final long CACHED_BYTES = 4L * 1024 * 1024;
 
-    /** How often clients are checked that hold input memory for which others wait. */
+    /** Interval between checks of the clients that hold input memory for which others are waiting. */
     public static final long STALL_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A client is closed after this many checks in a row that find less than {@link #LEAST_BYTES_PER_CHECK} new bytes
-     * of a request that it began. Otherwise a few clients could lock out the rest: they would begin requests of some
-     * size and never finish them, or send a byte now and then. The checks take longer than the retransmissions of a
-     * lossy link.
+     * A client is closed after this many consecutive checks in which an incomplete request grew by less than
+     * {@link #LEAST_BYTES_PER_CHECK}. Otherwise a few clients could lock out the rest, by starting sizable requests and
+     * never finishing them, or by trickling bytes. The checks together take longer than the retransmissions on a lossy
+     * link.
      */
     public static final int MAX_SLOW_CHECKS = 5;
-    /** At this rate the largest request takes a minute. */
+    /** At this rate, the largest request takes a minute. */
     public static final int LEAST_BYTES_PER_CHECK = 16 * 1024;
 
     /**
-     * How long a client may leave a request unfinished or replies unread, without a byte moving, before it is closed.
-     * This holds while others wait for input memory, for a client that has little of it or is not the one to send next.
-     * The others have {@link #MAX_SLOW_CHECKS}. It also holds for a client whose unread reply keeps trimmed files from
-     * being deleted.
+     * How long a client may leave a request incomplete or replies unread, with no bytes transferred, before it is
+     * closed. While others wait for input memory, this applies to a client that holds little of it or from which no
+     * input is expected next; {@link #MAX_SLOW_CHECKS} applies to the rest. It also applies to a client whose unread
+     * reply blocks the deletion of trimmed files.
      */
     public static final long STALLED_INPUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How long a connection whose last reply is written waits for the client's end, so that no reset overtakes it. */
+    /** How long to wait for the client to close after the last reply, so that a TCP reset does not discard it. */
     public static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Bytes queued for a peer; the window of the replication is below it. One largest frame may come on top. */
+    /** Limit on the bytes queued for a peer, plus one maximum-size frame. The replication window is smaller. */
     public static final int PEER_OUTPUT_BYTES = 4 * 1024 * 1024;
 
-    /** Room for reading on behind a largest frame that is not yet whole. */
+    /** Extra space for reading beyond an incomplete maximum-size frame. */
     public static final int PEER_READ_AHEAD_BYTES = 256 * 1024;
 
-    /** Connections on the peer port that have not yet said who they are, if there are descriptors for so many. */
+    /** Maximum number of connections on the peer port that have not identified themselves, descriptors permitting. */
     public static final int MAX_STRANGERS = 64;
-    /** Largest first frame of a connection between members: a handshake, with room for a later version's. */
+    /** Maximum size of a peer connection's first frame: a handshake, with room for future versions. */
     public static final int MAX_HANDSHAKE_BYTES = 1024;
-    /** How long connecting may take, and then the handshake. */
+    /** Timeout for connecting to a peer, and separately for the peer handshake. */
     public static final long HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long TLS may take before the members' own handshake: the first of a process is slow. */
+    /** Timeout for the TLS handshake that precedes the peer handshake. A process's first TLS handshake is slow. */
     public static final long PEER_TLS_HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * The same for a client. After a failover thousands may come at once, and wait for each other: nobody should have to begin
-     * anew for that.
+     * Timeout for a client's TLS handshake. After a failover, thousands of clients may connect at once and queue up,
+     * and none of them should have to start over because of that.
      */
     static final long CLIENT_TLS_HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * How long an attempt to reach a peer waits for the addresses of its name, before it uses those found last. A peer
-     * must be found again within two seconds: this time and the longest pause between attempts leave half of that.
+     * How long a connection attempt waits for DNS before it uses the peer's last known addresses. A peer must be
+     * reconnected within two seconds; this timeout and the longest backoff together use half of that.
      */
     public static final long NAME_LOOKUP_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Shortest time between two attempts to reach a peer: at most ten a second. */
+    /** Minimum interval between connection attempts to a peer, which allows at most ten per second. */
     public static final long SHORTEST_REDIAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** First pause after a failed attempt; doubles with each further one. */
+    /** Initial backoff after a failed attempt. It doubles with each further failure. */
     public static final long FIRST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Longest pause after a failed attempt, so that a peer is found again soon after its return. */
+    /** Maximum backoff, kept short so that a peer is reconnected soon after it returns. */
     public static final long LONGEST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** After a connection that lived this long, the pauses begin with the first one again. */
+    /** The backoff is reset after a connection that lasted this long. */
     public static final long PROVEN_LINK_NS = TimeUnit.SECONDS.toNanos(2);
 
     static {

@@ -7,45 +7,45 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
 /**
- * How the memory for socket buffers is shared out. The JVM bounds direct buffers, and a node that wants more of them
- * ends. So all bounds together stay below that, whatever clients and peers do at once.
+ * Divides up the memory for socket buffers. The JVM limits direct memory, and exceeding that limit is fatal to the
+ * node. The sum of all budgets therefore stays below it, whatever clients and peers do at the same time.
  *
- * @param peerInputBytes input buffer of one peer's connection
- * @param peerOutputBytes output buffer of one peer's connection
- * @param largeInputBytes unparsed bytes of all clients whose requests are too large for the common buffer
- * @param smallInputBytes unparsed bytes of all other clients, of whom many may be held back at a time
- * @param outputBytes queued replies of all clients
+ * @param peerInputBytes input buffer size of one peer connection
+ * @param peerOutputBytes output buffer size of one peer connection
+ * @param largeInputBytes budget for the unparsed bytes of all requests that are too large for the shared buffer
+ * @param smallInputBytes budget for the unparsed bytes of all other clients, many of which may be paused at once
+ * @param outputBytes budget for the queued replies of all clients
  */
 public record NetMemory(
         int peerInputBytes, int peerOutputBytes, long largeInputBytes, long smallInputBytes, long outputBytes) {
     /**
-     * For the common buffer, connections that have not greeted, and the log's buffers for reading, except for its
+     * Reserved for the shared input buffer, unidentified peer connections, and the log's read buffers, not counting its
      * largest record.
      */
     private static final long RESERVED_BYTES = 6L * 1024 * 1024;
 
     /**
-     * Memory that a node needs beside heap and direct buffers. 72 MiB are for the JVM's code, classes and threads and
-     * for the C library, measured under load. 20 MiB are for the end of the log in memory: 4 MiB, and what can't be
-     * written at once.
+     * Memory that a node needs in addition to the heap and direct buffers. 72 MiB, measured under load, are for the
+     * JVM's code, classes and threads and for the C library. 20 MiB are for the in-memory end of the log: 4 MiB, plus
+     * data that cannot be written immediately.
      */
     private static final long OTHER_BYTES = 92L * 1024 * 1024;
 
-    /** What TLS adds to that: its code and classes, and records under way. Under load it was 10 to 30 MiB. */
+    /** Additional memory for TLS: code, classes and records in flight. Measured at 10 to 30 MiB under load. */
     private static final long TLS_BYTES = 32L * 1024 * 1024;
 
     private static final long LEAST_OUTPUT_BYTES = 4L * 1024 * 1024;
 
-    /** The memory for small requests is that for large ones divided by this. */
+    /** The budget for small requests is the budget for large requests divided by this value. */
     private static final int SMALL_SHARE = 2;
 
     /**
-     * @param directBytes what may be taken in all
-     * @throws IOException in one line, if that is too little for these settings
+     * @param directBytes total direct memory available
+     * @throws IOException with a one-line message, if that is too little for these settings
      */
     public static NetMemory of(final NetSettings settings, final long directBytes) throws IOException {
         final int frameBytes = settings.peerLimits().maxFrameBytes();
-        // An incomplete frame needs room behind it to read on, and room before it for the frames that came with it.
+        // An incomplete frame needs space after it for further reads, and before it for frames from the same read.
         final int peerInputBytes = BufferPool.capacityFor(frameBytes + NetLimits.PEER_READ_AHEAD_BYTES);
         final int peerOutputBytes = BufferPool.capacityFor(NetLimits.PEER_OUTPUT_BYTES + frameBytes);
         final int requestBytes = BufferPool.capacityFor(new RequestParser(settings.maxEntryBytes()).maxRequestBytes());
@@ -54,16 +54,17 @@ public record NetMemory(
                 * ((long) peerInputBytes + peerOutputBytes + NetLimits.FIRST_OUTPUT_CHUNK_BYTES);
         final long fixedBytes =
                 peersBytes + RESERVED_BYTES + settings.peerLimits().maxRecordBytes() + 2 * NetLimits.CACHED_BYTES;
-        // Two of the largest requests at a time: with less, one client that is slow to finish its request would lock
-        // out the others.
+        // Allow two maximum-size requests at a time. With less, one client that is slow to finish its request would
+        // lock out the others.
         final long leastLarge = 2L * requestBytes;
         final long leastBytes = fixedBytes + leastLarge + leastLarge / SMALL_SHARE + LEAST_OUTPUT_BYTES;
         if (directBytes < leastBytes) {
             throw new IOException("max-entry-bytes=" + settings.maxEntryBytes() + " with "
                     + settings.peers().size() + " peers needs " + inMebibytes(leastBytes)
-                    + " MiB of direct memory, there are " + directBytes / (1024 * 1024)
-                    + ": what -XX:MaxDirectMemorySize allows, and this machine or container has beside -Xmx and "
-                    + OTHER_BYTES / (1024 * 1024) + " MiB for the JVM and the log's end");
+                    + " MiB of direct memory, but only " + directBytes / (1024 * 1024)
+                    + " MiB are available: the limit is the lower of -XX:MaxDirectMemorySize and the memory of"
+                    + " this machine or container minus -Xmx and "
+                    + OTHER_BYTES / (1024 * 1024) + " MiB for the JVM and log buffers");
         }
         final long half = (directBytes - fixedBytes) / 2;
         final long large =
@@ -78,11 +79,11 @@ public record NetMemory(
     }
 
     /**
-     * Bytes that may be taken for direct buffers. The bound is what the JVM allows, and what this machine or container
-     * has beside the largest heap and the JVM itself. A process that takes more memory than its container has is killed
-     * without a message.
+     * Returns the bytes available for direct buffers: the JVM's limit, or the memory that the machine or container has
+     * left after the maximum heap and the JVM itself, whichever is less. A process that exceeds its container's memory
+     * is killed without a message.
      */
-    public static long allowedBytes(final boolean speaksTls) {
+    public static long allowedBytes(final boolean usesTls) {
         final long configured = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());
@@ -90,7 +91,7 @@ public record NetMemory(
         final long memoryBytes =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         return allowedBytes(
-                configured > 0 ? configured : heapBytes, memoryBytes - (speaksTls ? TLS_BYTES : 0), heapBytes);
+                configured > 0 ? configured : heapBytes, memoryBytes - (usesTls ? TLS_BYTES : 0), heapBytes);
     }
 
     static long allowedBytes(final long configuredBytes, final long memoryBytes, final long heapBytes) {

@@ -8,19 +8,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * What the sockets of a node need to know.
+ * A node's network settings.
  *
- * @param nodeId this member's id, 1 to 65535
+ * @param nodeId this member's ID, 1 to 65535
  * @param membership all members, including this one
  * @param addresses looks up another member by ID
- * @param bindAddress where both ports listen
- * @param pinSource whether connections to peers leave from {@code bindAddress}. Only if the operator named that
- *     address, in digits or as {@code bind}: an address that a name happens to resolve to may not reach the peers.
- * @param electionTimeoutNs the minimum election timeout; the links' own times follow from it
- * @param maxEntryBytes largest payload of an entry
- * @param fsync whether entries are flushed before they are acknowledged; other members are told
- * @param spin whether an idle loop polls instead of waiting
- * @param tls how the ports speak TLS
+ * @param bindAddress the address on which both ports listen
+ * @param pinSource whether peer connections use {@code bindAddress} as their source address. True only if the operator
+ *     gave that address explicitly, as an IP literal or with {@code bind}, because an address that a host name happens
+ *     to resolve to may not reach the peers.
+ * @param electionTimeoutNs the minimum election timeout, from which the peer link timeouts are derived
+ * @param maxEntryBytes maximum payload size of an entry
+ * @param fsync whether entries are flushed before they are acknowledged; reported to the other members
+ * @param spin whether an idle loop polls instead of blocking
+ * @param tls how the ports use TLS
  */
 public record NetSettings(
         int nodeId,
@@ -35,23 +36,23 @@ public record NetSettings(
         boolean spin,
         TlsSettings tls) {
     /**
-     * A peer gets a keep-alive after at most this long without another frame. A process that has restarted under the
-     * same address answers it by a reset, which soon ends the old connection.
+     * Maximum time without a frame before a peer is sent a keep-alive. A process that has restarted at the same address
+     * responds with a TCP reset, which promptly ends the old connection.
      */
     public static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(300);
-    /** Silence from a peer below this proves nothing, however short the election timeout: a JVM may pause that long. */
+    /** Minimum silence timeout, however short the election timeout is, because a JVM may pause this long. */
     private static final long SHORTEST_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** How much longer than an election timeout a peer may be silent, however long that one is. */
+    /** Maximum amount by which the silence timeout exceeds the election timeout. */
     private static final long SILENCE_BEYOND_ELECTION_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Another member, and where it is dialed.
+     * Another member and its peer address.
      *
-     * @param host a name, or an address in digits without brackets
+     * @param host a host name, or an IP literal without brackets
      */
     public record Peer(int id, String host, int port) {}
 
-    /** @throws IllegalArgumentException for what no configuration should have let through */
+    /** @throws IllegalArgumentException for values that configuration validation should have rejected */
     public NetSettings {
         if (electionTimeoutNs <= 0) {
             throw new IllegalArgumentException("electionTimeoutNs=" + electionTimeoutNs);
@@ -75,10 +76,10 @@ public record NetSettings(
     }
 
     /**
-     * A connection counts as broken after this long without a byte from the peer. That is three election timeouts, but
-     * at most one election timeout and a second, so that with long timeouts a dead connection is not long in the way of
-     * a peer that is back. It is never less than an election timeout, because a broken connection to the leader begins
-     * an election, nor less than three keep-alives.
+     * Returns how long a peer may be silent before its connection is considered broken. This is three election
+     * timeouts, capped at one election timeout plus a second, so that with long timeouts a dead connection does not
+     * block a returning peer for long. It is never less than one election timeout, because losing the connection to the
+     * leader starts an election, and never less than three keep-alive intervals.
      */
     public long silenceNs() {
         final long silenceNs = Math.min(3 * electionTimeoutNs, electionTimeoutNs + SILENCE_BEYOND_ELECTION_NS);

@@ -6,9 +6,9 @@ import java.nio.channels.GatheringByteChannel;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Bytes that wait for a socket. They are in buffers of a pool, which are given back when no bytes wait. Room is claimed
- * and committed one at a time; neither allocates, but for a buffer that the pool lacks. The owner decides how much may
- * be queued.
+ * A socket's queued output. It uses pooled buffers and releases them when the queue is empty. Space is claimed and then
+ * committed, one claim at a time; neither step allocates unless the pool has no free buffer. The owner decides how much
+ * may be queued.
  */
 public final class OutputBuffer {
     private final BufferPool pool;
@@ -21,9 +21,9 @@ public final class OutputBuffer {
     private int claimedLength;
 
     /**
-     * @param firstChunkBytes size of the first buffer; each further one is four times the one before
-     * @param largestChunkBytes largest size, unless one claim needs more. While the pool is exhausted, buffers are as
-     *     small as the claim allows.
+     * @param firstChunkBytes size of the first buffer; each further buffer is four times the previous one
+     * @param largestChunkBytes maximum buffer size, unless a single claim needs more. While the pool is exhausted,
+     *     buffers are as small as the claim allows.
      */
     public OutputBuffer(final BufferPool pool, final int firstChunkBytes, final int largestChunkBytes) {
         this.pool = pool;
@@ -31,13 +31,13 @@ public final class OutputBuffer {
         this.largestChunkBytes = largestChunkBytes;
     }
 
-    /** From now on the buffers it takes are of this size, unless one claim needs more. */
+    /** Sets the size of all further buffers, unless a single claim needs more. */
     public void chunkBytes(final int bytes) {
         firstChunkBytes = bytes;
         largestChunkBytes = bytes;
     }
 
-    /** Claims contiguous room, from {@link #claimedOffset()} on. */
+    /** Claims contiguous space, starting at {@link #claimedOffset()}. */
     public MutableDirectBuffer claim(final int length) {
         if (last == null || last.room() < length) {
             if (hasRoomAtFront(length)) {
@@ -54,7 +54,7 @@ public final class OutputBuffer {
         return last.tail;
     }
 
-    /** Queues the first bytes of what was claimed last; 0 gives the claim back. */
+    /** Queues the first {@code length} bytes of the last claim; 0 cancels the claim. */
     public void commit(final int length) {
         if (length < 0 || length > claimedLength) {
             throw new IllegalArgumentException("commit of " + length + " bytes, claimed were " + claimedLength);
@@ -80,7 +80,7 @@ public final class OutputBuffer {
         return heldBytes;
     }
 
-    /** Bytes of buffers that a claim of this length would add. */
+    /** Returns the buffer capacity that a claim of this length would add. */
     public int growthFor(final int length) {
         return last != null && last.room() >= length || hasRoomAtFront(length)
                 ? 0
@@ -88,10 +88,10 @@ public final class OutputBuffer {
     }
 
     /**
-     * Writes what waits, as far as the socket takes it and a turn's share allows.
+     * Writes queued bytes until the socket is full or the budget for this loop iteration is used up.
      *
-     * @param gather scratch for one gathering write
-     * @return whether nothing waits any more
+     * @param gather scratch array for a gathering write
+     * @return true if the queue is now empty
      */
     boolean writeTo(final GatheringByteChannel channel, final ByteBuffer[] gather) throws IOException {
         long written = 0;
@@ -114,7 +114,7 @@ public final class OutputBuffer {
         return queuedBytes == 0;
     }
 
-    /** Drops what waits and gives all buffers back. */
+    /** Discards the queued bytes and releases all buffers. */
     void release() {
         while (first != null) {
             dropFirst();
@@ -147,8 +147,8 @@ public final class OutputBuffer {
     }
 
     /**
-     * Whether moving the queued bytes to the front makes room. A move never copies more bytes than have left since the
-     * last one.
+     * Whether moving the queued bytes to the front makes enough room. A move never copies more bytes than were sent
+     * since the previous move.
      */
     private boolean hasRoomAtFront(final int length) {
         return last != null && first == last && last.head >= last.length() && last.capacity() - last.length() >= length;

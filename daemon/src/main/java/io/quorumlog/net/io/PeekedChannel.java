@@ -5,21 +5,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.SocketChannel;
 
-/**
- * A socket whose first bytes were read to learn whether it speaks TLS. Whoever reads from here gets them once more, before
- * all others.
- */
+/** A socket whose first bytes were read to detect TLS. Reads return those bytes first. */
 public final class PeekedChannel implements ByteChannel {
-    /** How many bytes tell TLS from a command, and from a frame between members. */
+    /** Bytes needed to distinguish TLS from a client command or a peer frame. */
     private static final int ENOUGH = 3;
 
-    /** More than the hello of a TLS client takes. */
+    /** Larger than a TLS ClientHello. */
     private static final int HELLO_BYTES = 4 * 1024;
 
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_MAJOR_VERSION = 3;
 
-    /** What the other end speaks. */
+    /** The protocol that the remote end uses. */
     enum Language {
         UNKNOWN,
         PLAIN,
@@ -39,10 +36,10 @@ public final class PeekedChannel implements ByteChannel {
     }
 
     /**
-     * Reads as many bytes as it takes to tell. No command begins as TLS does. A frame between members does only if its third
-     * byte is 0, because the first ones are short.
+     * Reads just enough bytes to detect the protocol. No client command starts like TLS. A peer frame may share the
+     * first two bytes, but its third byte is 0, because the first frames are short.
      *
-     * @return {@link Language#UNKNOWN} if more bytes must come
+     * @return {@link Protocol#UNKNOWN} if more bytes are needed
      * @throws IOException if the stream has ended
      */
     Language listen() throws IOException {
@@ -62,22 +59,22 @@ public final class PeekedChannel implements ByteChannel {
         return decided(first.get(2) == 0 ? Language.PLAIN : Language.TLS);
     }
 
-    /** Whether plain bytes are no member's first frame. */
+    /** Whether the plaintext bytes cannot be the start of a peer's first frame. */
     boolean isText() {
         return first.limit() == ENOUGH && first.get(2) != 0;
     }
 
-    /** Whether a frame's length, little-endian, is the beginning of a TLS handshake. */
+    /** Whether a little-endian frame length is actually the start of a TLS handshake. */
     public static boolean isTls(final int length) {
         return (length & 0xFFFF) == (TLS_HANDSHAKE | TLS_MAJOR_VERSION << 8) && (length >> 16 & 0xFF) != 0;
     }
 
-    private Language decided(final Language language) {
+    private Language decided(final Language protocol) {
         first.flip();
-        return language;
+        return protocol;
     }
 
-    /** Whether a client of TLS has gone. The stream's end stands behind its hello, so this reads the hello ahead. */
+    /** Whether a TLS client has disconnected. The end of the stream follows the ClientHello, so this buffers it. */
     boolean hasHungUp() {
         first = ByteBuffer.allocate(HELLO_BYTES).put(first);
         try {
@@ -89,12 +86,12 @@ public final class PeekedChannel implements ByteChannel {
         }
     }
 
-    /** Whether anything was written. TLS writes nothing before the client's hello is whole. */
+    /** Whether anything was written. TLS writes nothing until the ClientHello is complete. */
     boolean isAnswered() {
         return isAnswered;
     }
 
-    /** Whether a read gives bytes that no selector reports. */
+    /** Whether buffered bytes remain, which the selector does not report. */
     boolean hasRemaining() {
         return first.hasRemaining();
     }
@@ -110,7 +107,7 @@ public final class PeekedChannel implements ByteChannel {
             count++;
         }
         if (!first.hasRemaining()) {
-            first = ByteBuffer.allocate(0); // The connection would hold the hello's buffer for life.
+            first = ByteBuffer.allocate(0); // Otherwise the connection would retain the ClientHello buffer.
         }
         return count;
     }

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The connections for which something was queued in this turn: at its end each gets one gathering write. Those whose
- * socket is full wait for its readiness instead.
+ * The connections that queued output in the current loop iteration. Each gets one gathering write at the end of the
+ * iteration. A connection whose socket is full waits for writability instead.
  */
 public final class PendingWrites {
     private final ByteBuffer[] gather = new ByteBuffer[NetLimits.BUFFERS_PER_WRITE];
@@ -19,11 +19,11 @@ public final class PendingWrites {
         connections[count++] = connection;
     }
 
-    /** @return how many connections were written to */
+    /** @return the number of connections written to */
     public int writeAll() {
         int done = 0;
-        // A write may end a connection, and that may queue bytes for others. They are added behind and written in the
-        // same pass.
+        // A write may close a connection, which may queue output for others. Those connections are appended and written
+        // in the same pass.
         for (int i = 0; i < count; i++) {
             final Connection connection = connections[i];
             connections[i] = null;

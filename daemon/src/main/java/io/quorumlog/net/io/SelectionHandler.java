@@ -2,16 +2,16 @@ package io.quorumlog.net.io;
 
 import java.io.IOException;
 
-/** What the loop calls when a selector says that a socket is ready; the key's attachment. The loop's thread only. */
+/** The attachment of a selection key, which the loop calls when the socket is ready. Loop thread only. */
 public interface SelectionHandler {
     /**
-     * Does a bounded amount of what the socket is ready for; where there is more, the selector says so again.
+     * Does a bounded amount of the I/O that the socket is ready for. If more remains, the selector reports it again.
      *
-     * @throws IOException if the connection broke
-     * @throws io.quorumlog.codec.ProtocolException if its other end sent what it must not
+     * @throws IOException if the connection failed
+     * @throws io.quorumlog.codec.ProtocolException if the remote end violated the protocol
      */
     void onReady(long nowNs) throws IOException;
 
-    /** Ends the connection after {@link #onReady} or a write threw. */
+    /** Closes the connection after {@link #onReady} or a write has thrown an exception. */
     void onFailure(Exception reason);
 }

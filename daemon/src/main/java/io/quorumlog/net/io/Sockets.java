@@ -10,14 +10,11 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import jdk.net.ExtendedSocketOptions;
 
-/** The options of every socket, and the text of its address. */
+/** Helpers for socket options and addresses. */
 public final class Sockets {
     private Sockets() {}
 
-    /**
-     * Prepares a socket for the loop: it does not block, small messages leave at once, and the kernel notices a peer
-     * that has vanished.
-     */
+    /** Configures a socket for the event loop: non-blocking, with Nagle's algorithm off and TCP keepalive on. */
     public static void configure(final SocketChannel channel) throws IOException {
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -27,7 +24,7 @@ public final class Sockets {
         channel.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, NetLimits.KEEP_ALIVE_PROBES);
     }
 
-    /** Address and port in the form that settings take, IPv6 in brackets; without any lookup of a name. */
+    /** Formats an address and port as in the settings, with IPv6 in brackets. Performs no DNS lookup. */
     public static String describe(final SocketAddress address) {
         if (!(address instanceof InetSocketAddress inet) || inet.getAddress() == null) {
             return "an unknown address";
@@ -37,19 +34,19 @@ public final class Sockets {
         return (ip instanceof Inet6Address ? "[" + digits + "]" : digits) + ":" + inet.getPort();
     }
 
-    /** Whether this is a loopback address, which only this machine reaches. */
+    /** Whether this is a loopback address. */
     public static boolean isLocal(final SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 && inet.getAddress() != null
                 && inet.getAddress().isLoopbackAddress();
     }
 
-    /** The other end's address, for a log line. */
+    /** Returns the remote address as text, for log messages. */
     public static String remoteAddress(final SocketChannel channel) {
         return describe(remote(channel));
     }
 
-    /** The other end's address; null if it can't be told any more. */
+    /** Returns the remote address, or null if it is no longer available. */
     public static SocketAddress remote(final SocketChannel channel) {
         try {
             return channel.getRemoteAddress();
@@ -58,12 +55,12 @@ public final class Sockets {
         }
     }
 
-    /** Closes a socket that is no longer needed. A failure changes nothing. */
+    /** Closes a socket and ignores any failure. */
     public static void closeQuietly(final Closeable socket) {
         try {
             socket.close();
         } catch (IOException e) {
-            // The descriptor is gone in any case.
+            // The descriptor is released anyway.
             return;
         }
     }

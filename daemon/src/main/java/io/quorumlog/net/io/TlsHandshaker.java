@@ -22,46 +22,46 @@ import javax.net.ssl.SSLException;
 import org.agrona.LangUtil;
 
 /**
- * Where the connections of one port wait until it is clear what they speak, and shake hands if that is TLS. A handshake
- * takes milliseconds of the processor. So the gate has a thread of its own, and the loop gets a connection only when bytes
- * can flow. However many connect at once, the loop's turns stay short.
+ * Holds a port's new connections until their protocol is known, and performs the handshake for those that use TLS. A
+ * handshake takes milliseconds of CPU time, so it runs on a dedicated thread, and the event loop receives a connection
+ * only when it is ready for data. Loop iterations thus stay short, however many clients connect at once.
  *
- * <p>While a socket is here, the loop does nothing with it but close it.
+ * <p>While the handshaker holds a socket, the loop may only close it.
  */
 public final class TlsHandshaker implements AutoCloseable {
     private static final ByteBuffer ONLY_TLS =
             ByteBuffer.wrap("-ERR this port speaks TLS only\r\n".getBytes(StandardCharsets.US_ASCII));
 
     /**
-     * A connection that leaves the gate.
+     * The outcome for one connection.
      *
-     * @param dialed the connection for which this member dialed; null if the other end did
-     * @param wire how it goes on; null if it has failed, and its socket is closed
-     * @param address the other end's, if it has failed
-     * @param failure the reason then, in words; null if nobody need know it
+     * @param dialed the outgoing connection; null if the socket was accepted
+     * @param transport the transport to use; null on failure, in which case the socket is closed
+     * @param address the remote address, on failure
+     * @param failure the reason for the failure; null if it need not be logged
      */
     public record Passed(SocketChannel socket, Dialer dialed, Transport wire, String address, String failure) {}
 
-    /** The outgoing connection that waits for a handshake. */
+    /** An outgoing connection that is waiting for its TLS handshake. */
     public interface Dialer {
-        void onPassed(Passed passed, long nowNs);
+        void onPassed(Passed result, long nowNs);
     }
 
     /**
-     * Handshakes begun in one round. In a crowd, those that have begun are ended before more begin: else all would wait for
-     * the last, and run out of time together.
+     * Handshakes started per round. Under load, started handshakes are completed before more are started. Otherwise all
+     * of them would wait for the last one and time out together.
      */
     private static final int BEGUN_PER_ROUND = 8;
 
-    /** Handshakes that are under way at a time; further ones wait. Each takes some 40 KB of the heap. */
+    /** The number of handshake slots; further connections wait. Each handshake uses about 40 KB of heap. */
     private static final int MOST_SHAKING = 256;
 
-    /** How long a handshake may keep a place for which another one waits. All places take seconds to compute. */
+    /** How long a handshake may keep its slot while another is waiting. Computing all slots takes seconds. */
     private static final long PLACE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * The same while the client's hello is not whole. A client sends that at once, so the time counts from its first bytes.
-     * One packet that is sent again fits in.
+     * The shorter slot limit that applies while the ClientHello is incomplete. A client sends it immediately, so the
+     * time counts from the first bytes received. It allows for one retransmission.
      */
     private static final long HELLO_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -83,7 +83,7 @@ public final class TlsHandshaker implements AutoCloseable {
             this.first = dialed == null ? new PeekedChannel(socket) : null;
         }
 
-        /** From when on it must give its place to one who waits. */
+        /** Returns the time from which this handshake must yield its slot to a waiting connection. */
         long placeEndNs() {
             return first.isAnswered() ? begunNs + PLACE_NS : heardNs + HELLO_NS;
         }
@@ -99,23 +99,23 @@ public final class TlsHandshaker implements AutoCloseable {
     private final Thread thread;
     private final Queue<Guest> arriving = new ConcurrentLinkedQueue<>();
     private final Queue<Passed> passed = new ConcurrentLinkedQueue<>();
-    /** Guests whose time is limited. All are given the same time, so the first is the first to be late. */
+    /** Connections that have a deadline. All have the same timeout, so the first in the queue expires first. */
     private final ArrayDeque<Guest> hurried = new ArrayDeque<>();
 
-    /** Clients who have not shown what they speak, the oldest first. */
+    /** Clients whose protocol is not yet known, oldest first. */
     private final Set<Guest> silent = new LinkedHashSet<>();
 
-    /** How many of {@link #silent} the loop wants closed. */
+    /** How many {@link #silent} clients the loop has asked to close. */
     private final AtomicInteger unwanted = new AtomicInteger();
 
-    /** Accepted guests who speak TLS and wait for a place, the oldest first. */
+    /** Accepted TLS connections that are waiting for a slot, oldest first. */
     private final ArrayDeque<Guest> queued = new ArrayDeque<>();
 
-    /** Accepted guests whose handshake has begun, the oldest first. */
+    /** Accepted connections whose handshake has started, oldest first. */
     private final ArrayDeque<Guest> shaking = new ArrayDeque<>();
 
     private List<Passed> leaving = new ArrayList<>();
-    /** The loop's own count. One by the gate's thread would lag behind while that computes. */
+    /** Maintained by the loop thread. A count kept by the handshaker's thread would lag while that thread is busy. */
     private int guests;
 
     private volatile boolean isClosed;
@@ -123,17 +123,17 @@ public final class TlsHandshaker implements AutoCloseable {
     private TlsHandshaker(
             final String purpose,
             final TlsContext context,
-            final TlsMode use,
+            final TlsMode mode,
             final boolean isForMembers,
-            final long patienceNs,
-            final int mostHurried,
+            final long timeoutNs,
+            final int maxWithDeadline,
             final Runnable wakeLoop)
             throws IOException {
         this.context = context;
-        this.refusesPlain = use == TlsMode.ONLY;
+        this.refusesPlain = mode == TlsMode.ONLY;
         this.isForMembers = isForMembers;
-        this.patienceNs = patienceNs;
-        this.mostHurried = mostHurried;
+        this.patienceNs = timeoutNs;
+        this.mostHurried = maxWithDeadline;
         this.wakeLoop = wakeLoop;
         this.selector = Selector.open();
         this.thread = new Thread(this::run, "tls-" + purpose);
@@ -141,10 +141,10 @@ public final class TlsHandshaker implements AutoCloseable {
     }
 
     /**
-     * The client port's gate. A client may be silent before its first byte for as long as there is room: see
-     * {@link #closeSilent}.
+     * Creates the handshaker for the client port. A client may delay its first byte for as long as there is spare
+     * capacity; see {@link #closeSilent}.
      *
-     * @param wakeLoop lets the loop ask {@link #next}
+     * @param wakeLoop wakes the loop, so that it calls {@link #next}
      */
     public static TlsHandshaker forClients(final TlsSettings tls, final Runnable wakeLoop) throws IOException {
         return new TlsHandshaker(
@@ -158,36 +158,36 @@ public final class TlsHandshaker implements AutoCloseable {
     }
 
     /**
-     * The peer port's gate, and that of the connections to other members.
+     * Creates the handshaker for incoming and outgoing peer connections.
      *
-     * @param mostStrangers most that wait here; one more closes the oldest
+     * @param maxPending maximum number of pending connections; exceeding it closes the oldest
      */
-    public static TlsHandshaker forMembers(final TlsSettings tls, final int mostStrangers, final Runnable wakeLoop)
+    public static TlsHandshaker forMembers(final TlsSettings tls, final int maxPending, final Runnable wakeLoop)
             throws IOException {
         return new TlsHandshaker(
-                "peer", tls.context(), tls.peers(), true, NetLimits.PEER_TLS_HANDSHAKE_NS, mostStrangers, wakeLoop);
+                "peer", tls.context(), tls.peers(), true, NetLimits.PEER_TLS_HANDSHAKE_NS, maxPending, wakeLoop);
     }
 
     public void start() {
         thread.start();
     }
 
-    // The loop's calls.
+    // Called on the loop thread.
 
-    /** Somebody has connected. */
+    /** Takes over an incoming connection. */
     public void accepted(final SocketChannel socket) {
         guests++;
         arriving.add(new Guest(socket, null));
         selector.wakeup();
     }
 
-    /** This member has connected with another one, and is to speak TLS with it. */
+    /** Takes over an outgoing peer connection that is to use TLS. */
     public void dialed(final SocketChannel socket, final Dialer connection) {
         arriving.add(new Guest(socket, connection));
         selector.wakeup();
     }
 
-    /** The next connection that leaves; null if there is none now. */
+    /** Returns the next result, or null if none is available. */
     public Passed next() {
         final Passed next = passed.poll();
         if (next != null && next.dialed() == null) {
@@ -196,25 +196,28 @@ public final class TlsHandshaker implements AutoCloseable {
         return next;
     }
 
-    /** Connections that were {@link #accepted}, and that {@link #next} has not given back. */
+    /** Returns the number of {@link #accepted} connections that {@link #next} has not yet returned. */
     public int guests() {
         return guests;
     }
 
-    /** Has at most so many clients closed that have been silent for {@link NetLimits#NEWCOMER_NS}, the oldest first. */
+    /**
+     * Asks to close up to {@code most} clients that have been silent for {@link NetLimits#NEW_CLIENT_GRACE_NS}, oldest
+     * first.
+     */
     public void closeSilent(final int most) {
         unwanted.set(most);
         selector.wakeup();
     }
 
-    /** Ends all connections that wait here. */
+    /** Closes all pending connections. */
     @Override
     public void close() {
         isClosed = true;
         selector.wakeup();
     }
 
-    // The gate's thread.
+    // The handshaker's thread.
 
     private void run() {
         try {
@@ -231,7 +234,7 @@ public final class TlsHandshaker implements AutoCloseable {
                 letPass();
             }
         } catch (final IOException e) {
-            // Nobody could connect any more.
+            // Fatal, because no further connection could be established.
             LangUtil.rethrowUnchecked(e);
         } finally {
             selector.keys().forEach(key -> Sockets.closeQuietly(key.channel()));
@@ -241,35 +244,35 @@ public final class TlsHandshaker implements AutoCloseable {
 
     private long waitMs() {
         if (!arriving.isEmpty() || unwanted.get() > 0) {
-            return 1; // The wake-up for it was used up by the selector's last call.
+            return 1; // The previous select consumed the wake-up.
         }
         if (hurried.isEmpty()) {
-            return 0; // for ever
+            return 0; // no timeout
         }
         final long leftNs = Math.min(untilPlaceNs(), hurried.peekFirst().deadlineNs - System.nanoTime());
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
     }
 
     private void receive() {
-        for (Guest guest = arriving.poll(); guest != null; guest = arriving.poll()) {
+        for (Guest pending = arriving.poll(); pending != null; pending = arriving.poll()) {
             try {
-                guest.key = guest.socket.register(selector, SelectionKey.OP_READ, guest);
+                pending.key = pending.socket.register(selector, SelectionKey.OP_READ, pending);
             } catch (final ClosedChannelException e) {
-                continue; // the loop has given it up
+                continue; // the loop has closed the socket
             }
             if (isForMembers) {
-                hurry(guest);
+                hurry(pending);
             } else {
-                guest.arrivedNs = System.nanoTime();
-                silent.add(guest);
+                pending.arrivedNs = System.nanoTime();
+                silent.add(pending);
             }
-            goOn(guest);
+            goOn(pending);
         }
     }
 
-    private void hurry(final Guest guest) {
-        guest.deadlineNs = System.nanoTime() + patienceNs;
-        hurried.addLast(guest);
+    private void hurry(final Guest pending) {
+        pending.deadlineNs = System.nanoTime() + patienceNs;
+        hurried.addLast(pending);
         while (hurried.size() > mostHurried) {
             sendAway(hurried.peekFirst(), "too many connections without a handshake");
         }
@@ -289,11 +292,11 @@ public final class TlsHandshaker implements AutoCloseable {
             if (System.nanoTime() - oldest.arrivedNs < NetLimits.NEWCOMER_NS) {
                 return;
             }
-            sendAway(oldest, "has sent nothing, and new clients wait for room");
+            sendAway(oldest, "sent nothing, and new clients are waiting to connect");
         }
     }
 
-    /** Until the next handshake may begin; {@link Long#MAX_VALUE} if none waits. */
+    /** Returns the time until the next handshake may start; {@link Long#MAX_VALUE} if none is waiting. */
     private long untilPlaceNs() {
         if (queued.isEmpty()) {
             return Long.MAX_VALUE;
@@ -301,12 +304,12 @@ public final class TlsHandshaker implements AutoCloseable {
         return shaking.size() < MOST_SHAKING ? 0 : slowest().placeEndNs() - System.nanoTime();
     }
 
-    /** The guest whose place ends first. */
+    /** Returns the handshake whose slot expires first. */
     private Guest slowest() {
         Guest slowest = shaking.peekFirst();
-        for (final Guest guest : shaking) {
-            if (guest.placeEndNs() - slowest.placeEndNs() < 0) {
-                slowest = guest;
+        for (final Guest pending : shaking) {
+            if (pending.placeEndNs() - slowest.placeEndNs() < 0) {
+                slowest = pending;
             }
         }
         return slowest;
@@ -323,82 +326,82 @@ public final class TlsHandshaker implements AutoCloseable {
         }
     }
 
-    private void freePlace(final Guest guest) {
-        goOn(guest); // Its bytes may have come while the gate computed for others.
-        if (System.nanoTime() - guest.placeEndNs() >= 0) {
-            sendAway(guest, "too many TLS handshakes that do not end");
+    private void freePlace(final Guest pending) {
+        goOn(pending); // Its bytes may have arrived while this thread was busy with other handshakes.
+        if (System.nanoTime() - pending.placeEndNs() >= 0) {
+            sendAway(pending, "too many unfinished TLS handshakes");
         }
     }
 
-    private void begin(final Guest guest) {
-        // Clients give up in a long queue, and come again. Handshakes for those that have gone would keep it long.
-        if (guest.first.hasHungUp()) {
-            sendAway(guest, null);
+    private void begin(final Guest pending) {
+        // In a long queue, clients time out and reconnect. Handshakes for abandoned connections would keep it long.
+        if (pending.first.hasHungUp()) {
+            sendAway(pending, null);
             return;
         }
-        guest.begunNs = System.nanoTime();
-        guest.tls = TlsStream.server(guest.first, context, isForMembers);
-        shaking.addLast(guest);
-        goOn(guest);
+        pending.begunNs = System.nanoTime();
+        pending.tls = TlsStream.server(pending.first, context, isForMembers);
+        shaking.addLast(pending);
+        goOn(pending);
     }
 
     private void goOn(final SelectionKey key) {
         goOn((Guest) key.attachment());
     }
 
-    private void goOn(final Guest guest) {
-        if (guest.hasLeft) {
+    private void goOn(final Guest pending) {
+        if (pending.hasLeft) {
             return;
         }
         try {
-            final Transport wire = advance(guest);
-            if (wire != null) {
-                leave(guest, wire, null, null);
+            final Transport transport = advance(pending);
+            if (transport != null) {
+                leave(pending, transport, null, null);
             }
         } catch (final IOException | RuntimeException e) {
-            // Clients and health checks connect and go as they like. Only a fault in what was said is worth a line.
-            sendAway(guest, guest.dialed != null || e instanceof SSLException ? reason(e) : null);
+            // Clients and health checks may disconnect at any time. For accepted connections, log only TLS errors.
+            sendAway(pending, pending.dialed != null || e instanceof SSLException ? reason(e) : null);
         }
     }
 
-    /** @return how the connection goes on; null if something must come or go before */
-    private Transport advance(final Guest guest) throws IOException {
-        if (guest.tls == null && guest.dialed != null) {
-            guest.tls = TlsStream.member(guest.socket, context);
-        } else if (guest.tls == null) {
-            final PeekedChannel.Language language = guest.first.listen();
-            if (language == PeekedChannel.Language.PLAIN) {
-                return refusesPlain ? refusePlain(guest) : Transport.plain(guest.first);
+    /** @return the connection's transport; null if it is not ready yet or was rejected */
+    private Transport advance(final Guest pending) throws IOException {
+        if (pending.tls == null && pending.dialed != null) {
+            pending.tls = TlsStream.member(pending.socket, context);
+        } else if (pending.tls == null) {
+            final PeekedChannel.Language protocol = pending.first.listen();
+            if (protocol == PeekedChannel.Language.PLAIN) {
+                return refusesPlain ? refusePlain(pending) : Transport.plain(pending.first);
             }
-            if (language == PeekedChannel.Language.TLS) {
-                silent.remove(guest);
-                guest.heardNs = System.nanoTime();
-                guest.key.interestOps(0);
-                queued.addLast(guest);
+            if (protocol == PeekedChannel.Language.TLS) {
+                silent.remove(pending);
+                pending.heardNs = System.nanoTime();
+                pending.key.interestOps(0);
+                queued.addLast(pending);
                 if (!isForMembers) {
-                    hurry(guest);
+                    hurry(pending);
                 }
             }
             return null;
         }
-        final int awaited = guest.tls.handshake();
+        final int awaited = pending.tls.handshake();
         if (awaited == 0) {
-            return Transport.encrypted(guest.socket, guest.tls);
+            return Transport.encrypted(pending.socket, pending.tls);
         }
-        guest.key.interestOps(awaited);
+        pending.key.interestOps(awaited);
         return null;
     }
 
-    private Transport refusePlain(final Guest guest) throws IOException {
-        // A member would take the text for a frame, and report that instead of the connection's end.
-        if (!isForMembers || guest.first.isText()) {
-            // With bytes unread, closing the socket would take the answer away from the client.
+    private Transport refusePlain(final Guest pending) throws IOException {
+        // A member would parse the text as a frame, and report that error instead of the closed connection.
+        if (!isForMembers || pending.first.isText()) {
+            // Closing a socket with unread bytes sends a TCP reset, which would discard the reply at the client.
             final ByteBuffer unread = ByteBuffer.allocate(NetLimits.SHARED_INPUT_BYTES);
-            guest.socket.read(unread);
-            guest.socket.write(ONLY_TLS.duplicate());
-            guest.socket.shutdownOutput();
+            pending.socket.read(unread);
+            pending.socket.write(ONLY_TLS.duplicate());
+            pending.socket.shutdownOutput();
         }
-        sendAway(guest, "it does not speak TLS, and no other connection is taken");
+        sendAway(pending, "plaintext connection refused: this port requires TLS");
         return null;
     }
 
@@ -406,33 +409,33 @@ public final class TlsHandshaker implements AutoCloseable {
         if (e.getMessage() == null) {
             return "closed during the TLS handshake";
         }
-        // Java says so of an alert that comes as plain text, as OpenSSL sends it.
+        // The JDK reports this for an unencrypted alert, which OpenSSL sends.
         final boolean isPlainAlert = e.getMessage().startsWith("Insufficient buffer remaining for AEAD");
-        return "TLS: " + (isPlainAlert ? "the other end does not take this node's certificate" : e.getMessage());
+        return "TLS: " + (isPlainAlert ? "the other end rejected this node's certificate" : e.getMessage());
     }
 
-    private void sendAway(final Guest guest, final String reason) {
-        if (!guest.hasLeft) {
-            final String address = Sockets.remoteAddress(guest.socket);
-            Sockets.closeQuietly(guest.tls != null ? guest.tls : guest.socket);
-            leave(guest, null, address, reason);
+    private void sendAway(final Guest pending, final String reason) {
+        if (!pending.hasLeft) {
+            final String address = Sockets.remoteAddress(pending.socket);
+            Sockets.closeQuietly(pending.tls != null ? pending.tls : pending.socket);
+            leave(pending, null, address, reason);
         }
     }
 
-    private void leave(final Guest guest, final Transport wire, final String address, final String failure) {
-        guest.hasLeft = true;
-        silent.remove(guest);
-        hurried.remove(guest);
-        (guest.tls == null ? queued : shaking).remove(guest);
-        guest.key.cancel();
-        leaving.add(new Passed(guest.socket, guest.dialed, wire, address, failure));
+    private void leave(final Guest pending, final Transport transport, final String address, final String failure) {
+        pending.hasLeft = true;
+        silent.remove(pending);
+        hurried.remove(pending);
+        (pending.tls == null ? queued : shaking).remove(pending);
+        pending.key.cancel();
+        leaving.add(new Passed(pending.socket, pending.dialed, transport, address, failure));
     }
 
     private void letPass() throws IOException {
         while (!leaving.isEmpty()) {
             final List<Passed> ready = leaving;
             leaving = new ArrayList<>();
-            // Only this takes the sockets out of the selector, so that closing them frees their descriptors.
+            // Only a select deregisters the canceled keys, so that closing the sockets releases their descriptors.
             selector.selectNow(this::goOn);
             passed.addAll(ready);
             wakeLoop.run();

@@ -1,11 +1,11 @@
 package io.quorumlog.net.io;
 
-/** Whether a port speaks TLS. */
+/** Whether a port uses TLS. */
 public enum TlsMode {
-    /** It does not. */
+    /** Plaintext only. */
     OFF,
-    /** Each connection chooses. */
+    /** Each connection may use either TLS or plaintext. */
     BOTH,
-    /** No connection may be plain. */
+    /** TLS only. */
     ONLY
 }

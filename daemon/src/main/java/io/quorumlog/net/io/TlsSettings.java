@@ -3,11 +3,11 @@ package io.quorumlog.net.io;
 import io.quorumlog.tls.TlsContext;
 
 /**
- * How a node uses TLS.
+ * A node's TLS settings.
  *
- * @param context its certificate and the signers that it trusts; null where neither port speaks TLS
+ * @param context the node's certificate and trusted CAs; null if neither port uses TLS
  */
 public record TlsSettings(TlsContext context, TlsMode clients, TlsMode peers) {
-    /** No TLS at all. */
+    /** TLS is off on both ports. */
     public static final TlsSettings NONE = new TlsSettings(null, TlsMode.OFF, TlsMode.OFF);
 }

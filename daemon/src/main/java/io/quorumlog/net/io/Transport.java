@@ -8,7 +8,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 
-/** How a connection's bytes travel: as they are, or by TLS. */
+/** Reads and writes a connection's bytes, either in plaintext or through TLS. */
 public final class Transport {
     private final SocketChannel socket;
     private final PeekedChannel first;
@@ -28,12 +28,12 @@ public final class Transport {
         return new Transport(socket, null, null);
     }
 
-    /** A plain one, of whose bytes some were read before. */
+    /** Creates a plaintext transport for a socket whose first bytes were already read. */
     static Transport plain(final PeekedChannel first) {
         return new Transport(first.socket(), first, null);
     }
 
-    /** One whose handshake is done. */
+    /** Creates a TLS transport after a completed handshake. */
     static Transport encrypted(final SocketChannel socket, final TlsStream tls) {
         return new Transport(socket, null, tls);
     }
@@ -42,7 +42,7 @@ public final class Transport {
         return tls != null;
     }
 
-    /** The other end's certificate; null if it has shown none. */
+    /** Returns the remote end's certificate, or null if it presented none. */
     public X509Certificate certificate() {
         return tls == null ? null : tls.certificate();
     }
@@ -52,33 +52,33 @@ public final class Transport {
     }
 
     /**
-     * Whether a read may give bytes that no selector reports. Whoever stops reading before a read has given 0 must come back
-     * by himself.
+     * Whether buffered input may remain, which the selector does not report. A caller that stops before a read returns
+     * 0 must then schedule the next read itself.
      */
     public boolean mayHoldBytes() {
         return tls != null ? tls.mayHoldBytes() : first != null && first.hasRemaining();
     }
 
     /**
-     * Writes what waits in a buffer.
+     * Writes queued output.
      *
-     * @return whether nothing waits any more, neither there nor here
+     * @return true if nothing remains to be written, either in {@code output} or in the TLS layer
      */
     public boolean write(final OutputBuffer output, final ByteBuffer[] gather) throws IOException {
         return output.writeTo(target, gather) && (tls == null || tls.flush());
     }
 
-    /** Whether bytes that have left the output's buffer are not in the socket yet. */
+    /** Whether the TLS layer holds bytes that have not yet been written to the socket. */
     public boolean hasUnwritten() {
         return tls != null && tls.hasUnwritten();
     }
 
-    /** Bytes of the heap in which records of TLS wait. */
+    /** Returns the heap bytes used for buffered TLS records. */
     public int bufferBytes() {
         return tls == null ? 0 : tls.bufferBytes();
     }
 
-    /** Tells the other end that nothing more will come. */
+    /** Signals the end of the stream to the remote end. */
     public void shutdownOutput() throws IOException {
         if (tls != null) {
             tls.shutdownOutput();

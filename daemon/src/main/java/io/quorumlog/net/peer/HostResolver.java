@@ -6,11 +6,12 @@ import java.net.UnknownHostException;
 import java.util.concurrent.Executor;
 
 /**
- * Finds the addresses of one peer's host, anew each time. An address in digits is parsed on the spot. A name is looked
- * up on another thread, because a name server may take seconds, or hang. If it takes too long, or the name is unknown
- * for a while, the addresses found last are used: the handshake checks who answers there. There is one lookup, and one
- * thread, at a time. The loop's thread begins lookups and takes their results. The process must turn off the JVM's own
- * cache of answers before its first lookup.
+ * Resolves one peer's host for each connection attempt. An IP literal is parsed directly. A host name is looked up on a
+ * background thread, because a DNS server may take seconds or hang. If the lookup takes too long or the name is
+ * temporarily unknown, the last known addresses are used; the handshake verifies which member responds there.
+ *
+ * <p>At most one lookup and one thread run at a time. The loop thread starts lookups and takes their results. The
+ * process must disable the JVM's DNS cache before its first lookup.
  */
 final class HostResolver implements Runnable {
     private static final InetAddress[] NONE = {};
@@ -22,20 +23,20 @@ final class HostResolver implements Runnable {
     private final InetAddress literal;
     private boolean isUnderWay;
     /**
-     * Whether the other thread is still looking, even if its answer is no longer waited for, or has left an answer that
-     * was not taken yet.
+     * Whether the background thread is still running, even if the lookup has timed out, or has left a result that has
+     * not been taken yet.
      */
     private boolean isRunning;
 
     private long deadlineNs;
-    /** Whether the last {@link #take} had an answer, even if that was that there is no address. */
+    /** Whether the last {@link #take} had a result, even an empty one. */
     private boolean hasAnswer;
-    /** The addresses found last; null if none ever were. */
+    /** The last known addresses; null if no lookup has succeeded yet. */
     private InetAddress[] known;
-    /** Set by the other thread, taken by the loop's. */
+    /** Set by the background thread and consumed by the loop thread. */
     private volatile InetAddress[] found;
 
-    /** Looks up the addresses of a name. An interface, so that tests can let it hang. */
+    /** Looks up a host name. This is an interface so that tests can make a lookup hang. */
     @FunctionalInterface
     interface Resolver {
         /** @return at least one address */
@@ -43,8 +44,8 @@ final class HostResolver implements Runnable {
     }
 
     /**
-     * @param executor runs lookups of names
-     * @param wakeup wakes the loop when a lookup has ended
+     * @param executor runs the lookups
+     * @param wakeup wakes the loop when a lookup has finished
      */
     HostResolver(final String host, final Resolver resolver, final Executor executor, final Runnable wakeup) {
         this.host = host;
@@ -55,7 +56,7 @@ final class HostResolver implements Runnable {
         this.known = literal == null ? null : new InetAddress[] {literal};
     }
 
-    /** The address that these digits mean; null for a name. */
+    /** Parses an IP literal. Returns null for a host name. */
     static InetAddress literalAddress(final String host) {
         boolean digitsAndDots = !host.isEmpty();
         for (int i = 0; i < host.length(); i++) {
@@ -73,8 +74,8 @@ final class HostResolver implements Runnable {
     }
 
     /**
-     * Begins a lookup unless one is under way. If an earlier one was given up but still hangs, its answer is waited for
-     * again, instead of taking a second thread. An answer that it has found meanwhile counts.
+     * Starts a lookup unless one is pending. If an earlier lookup timed out but is still running, waits for it again
+     * instead of using a second thread. A result that it has produced in the meantime is used.
      */
     void begin(final long nowNs) {
         if (isUnderWay) {
@@ -101,24 +102,24 @@ final class HostResolver implements Runnable {
         }
     }
 
-    /** Whether a lookup was begun whose result has not been taken. */
+    /** Whether a lookup was started and its result has not been taken. */
     boolean isUnderWay() {
         return isUnderWay;
     }
 
-    /** Whether {@link #take} is to be called now: there is an answer, or it has been waited for long enough. */
+    /** Whether {@link #take} should be called now, because the lookup has a result or has timed out. */
     boolean isDone(final long nowNs) {
         return isUnderWay && (literal != null || found != null || nowNs - deadlineNs >= 0);
     }
 
-    /** Until when an answer is waited for. */
+    /** Returns when the pending lookup times out. */
     long deadlineNs() {
         return deadlineNs;
     }
 
     /**
-     * Ends the lookup, and gives the addresses that it found, or else those found last: at least one. Null if none was
-     * ever found.
+     * Ends the lookup and returns its addresses, or else the last known ones. The array is never empty. Returns null if
+     * no lookup has ever succeeded.
      */
     InetAddress[] take() {
         isUnderWay = false;
@@ -135,10 +136,10 @@ final class HostResolver implements Runnable {
         return known;
     }
 
-    /** Why {@link #take} gave null. */
+    /** Describes why {@link #take} returned null. */
     String failure() {
         return hasAnswer
                 ? "host " + host + " has no address"
-                : "no answer within " + NetLimits.NAME_LOOKUP_NS / 1_000_000 + " ms to who host " + host + " is";
+                : "DNS lookup of host " + host + " timed out after " + NetLimits.NAME_LOOKUP_NS / 1_000_000 + " ms";
     }
 }

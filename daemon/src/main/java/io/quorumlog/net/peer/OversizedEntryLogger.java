@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs that a member can't take an entry, because its {@code max-entry-bytes} is smaller than that of the member that
- * sends it. The sender tries again and again: at once there is a line, and then now and then.
+ * Logs that a member cannot accept an entry because its {@code max-entry-bytes} is smaller than the sender's. The
+ * sender keeps retrying, so the first occurrence is logged immediately and later ones are rate-limited.
  */
 final class OversizedEntryLogger {
     private static final Logger LOG = LoggerFactory.getLogger(OversizedEntryLogger.class);
@@ -24,12 +24,12 @@ final class OversizedEntryLogger {
         this.maxEntryBytes = maxEntryBytes;
     }
 
-    /** The peer will refuse this frame, which holds a single entry. */
+    /** Called after sending a single-entry frame that the peer will refuse. */
     void onSent(final long nowNs, final int frameBytes, final int theirMaxEntryBytes) {
         if (lines.permits(nowNs)) {
             LOG.error(
-                    "member {} can't take an entry of {} bytes, and falls behind: it has max-entry-bytes={}, this member {}."
-                            + " Set the same on all members, and restart member {}{}",
+                    "member {} can't accept an entry of {} bytes and is falling behind: it has max-entry-bytes={},"
+                            + " but this member has {}. Set the same value on all members and restart member {}{}",
                     peer,
                     payloadBytes(frameBytes),
                     theirMaxEntryBytes,
@@ -39,21 +39,21 @@ final class OversizedEntryLogger {
         }
     }
 
-    /** @param theirMaxEntryBytes 0 if the peer did not say */
+    /** @param theirMaxEntryBytes 0 if the peer did not report it */
     void onRefused(final long nowNs, final int frameBytes, final int theirMaxEntryBytes) {
         if (lines.permits(nowNs)) {
             LOG.error(
-                    "this member can't take an entry of {} bytes from member {}, and falls behind: it has max-entry-bytes={}{}."
-                            + " Set the same on all members, and restart this one{}",
+                    "this member can't accept an entry of {} bytes from member {} and is falling behind: it has"
+                            + " max-entry-bytes={}{}. Set the same value on all members and restart this member{}",
                     payloadBytes(frameBytes),
                     peer,
                     maxEntryBytes,
-                    theirMaxEntryBytes == 0 ? "" : ", member " + peer + " " + theirMaxEntryBytes,
+                    theirMaxEntryBytes == 0 ? "" : ", but member " + peer + " has " + theirMaxEntryBytes,
                     lines.omitted());
         }
     }
 
-    /** Only an entry that is larger than a full batch makes a frame too large, and it travels alone. */
+    /** Only an entry that is larger than a full batch makes a frame too large, and such an entry is sent alone. */
     private static int payloadBytes(final int frameBytes) {
         return frameBytes - AppendEntries.LENGTH - LogRecord.HEADER_LENGTH;
     }

@@ -26,16 +26,16 @@ import javax.net.ssl.SSLException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One connection to another member, from its first byte to its last. {@code docs/internals/peer-connections.md} has the steps of the
- * greeting. Both ends count the connection as up only after the last step. So one that was dialed by mistake (a wrong
- * address, or a peer that was paused and finds old connections in its queue) never replaces one that works.
+ * One TCP connection to another member. {@code docs/internals/peer-connections.md} describes the steps of the
+ * handshake. Both ends consider the connection up only after the last step, so a spurious connection (to a wrong
+ * address, or a stale one in the backlog of a peer that was paused) never replaces a working one.
  *
- * <p>Allocates nothing a message once it is up.
+ * <p>Once the connection is up, nothing is allocated per message.
  */
 final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private enum Stage {
         CONNECTING,
-        /** By TLS, at the gate. */
+        /** The {@link TlsHandshaker} holds the socket. */
         SHAKING_HANDS,
         GREETING,
         CONFIRMING,
@@ -48,15 +48,15 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private final KeepAlive keepAlive = new KeepAlive();
     private PeerLink link;
     private Stage stage;
-    /** Whether the other end has been told this member's cluster id, which may become known only later. */
+    /** Whether the peer has been sent this member's cluster ID, which may become known only later. */
     private boolean hasNamedCluster;
-    /** Upper half of the cluster id that the other end has named; both halves are 0 until it does. */
+    /** Upper half of the cluster ID that the peer reported. Both halves are 0 until it reports one. */
     private long theirClusterHigh;
 
     private long theirClusterLow;
 
     private long theirIncarnation;
-    /** The other end's setting; 0 if it has not said. */
+    /** The peer's setting; 0 if it has not reported it. */
     private int theirMaxEntryBytes;
 
     private int theirElectionTimeoutMs;
@@ -70,17 +70,17 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private long lastSentNs;
     private long nowNs;
 
-    /** Whether this waits to be read; changed by {@link PeerLinks} only. */
+    /** Whether this connection is queued for reading; changed by {@link PeerLinks} only. */
     boolean isToBeReadAgain;
 
     private PeerConnection(
             final PeerLinks links,
             final SocketChannel channel,
-            final Transport wire,
+            final Transport transport,
             final String address,
             final PeerLink link,
             final long nowNs) {
-        super(channel, wire, links.newOutput(), links.writes());
+        super(channel, transport, links.newOutput(), links.writes());
         this.links = links;
         this.address = address;
         this.link = link;
@@ -90,7 +90,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         this.deadlineNs = nowNs + NetLimits.HANDSHAKE_NS;
     }
 
-    /** A connection that this member begins; the socket is connecting, or connected already. */
+    /** Creates an outgoing connection. The socket is connecting or already connected. */
     static PeerConnection dialed(
             final PeerLinks links,
             final SocketChannel channel,
@@ -100,10 +100,10 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         return new PeerConnection(links, channel, Transport.plain(channel), address, link, now);
     }
 
-    /** A connection that the other end has begun. It has not said yet who it is. */
+    /** Creates an incoming connection, whose remote end has not identified itself yet. */
     static PeerConnection accepted(
-            final PeerLinks links, final SocketChannel channel, final Transport wire, final long nowNs) {
-        return new PeerConnection(links, channel, wire, Sockets.remoteAddress(channel), null, nowNs);
+            final PeerLinks links, final SocketChannel channel, final Transport transport, final long nowNs) {
+        return new PeerConnection(links, channel, transport, Sockets.remoteAddress(channel), null, nowNs);
     }
 
     /** Registers the socket with the loop's selector. */
@@ -131,17 +131,17 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         return lastSentNs;
     }
 
-    /** The peer's setting; 0 if it does not say. */
+    /** Returns the peer's setting, or 0 if it did not report it. */
     int theirElectionTimeoutMs() {
         return theirElectionTimeoutMs;
     }
 
-    /** What the peer said of itself and its settings. */
+    /** Returns the state and settings that the peer reported in its handshake. */
     MemberSettings theirSettings() {
         return theirSettings;
     }
 
-    /** To be called when the cluster's level has risen: a peer that does not speak it can't take part any more. */
+    /** Called when the cluster's feature level has risen. Disconnects a peer that does not support the new level. */
     void onLevel() {
         final String reason = stage == Stage.UP
                 ? links.replica().levelRefusal(theirSettings.speaks(), theirSettings.supports())
@@ -151,28 +151,27 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    /** Whether the peer said that it acknowledges entries before they are flushed. */
+    /** Whether the peer reported that it acknowledges entries before they are flushed. */
     boolean isPeerOnPageCache() {
         return isPeerOnPageCache;
     }
 
-    /** Which process of the member the other end is, as it said in its handshake. */
+    /** Returns the value from the peer's handshake that identifies its process. */
     long theirIncarnation() {
         return theirIncarnation;
     }
 
-    /** When this connection is given up, unless it is up by then. */
+    /** Returns when this connection times out unless it is up by then. */
     long deadlineNs() {
         return deadlineNs;
     }
 
-    /** The reason to give it up once the deadline has passed. */
+    /** Returns the reason to report when the deadline has passed. */
     String lateness() {
         final long ms = NetLimits.HANDSHAKE_NS / 1_000_000;
         return stage == Stage.CONNECTING ? "no answer within " + ms + " ms" : "no handshake within " + ms + " ms";
     }
 
-    /** Whether the frames go by TLS. */
     boolean isEncrypted() {
         return wire().isEncrypted();
     }
@@ -180,9 +179,9 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     // Sending.
 
     /**
-     * Room for a frame; null if so much is queued that the frame must be lost. All queued bytes are in one buffer, so
-     * that a claim for the largest frame wastes nothing if little of it is used. (The handshake may still wait in a
-     * small buffer before it.)
+     * Claims space for a frame. Returns null if so much is queued that the frame must be dropped. All queued bytes are
+     * in one buffer, so a maximum-size claim wastes nothing if little of it is used. (The handshake may still be queued
+     * in a small buffer before that one.)
      */
     MutableDirectBuffer claim(final int maxLength) {
         if (output.heldBytes() + output.growthFor(maxLength)
@@ -199,15 +198,12 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             outputQueued();
         }
         if (length > theirMaxFrameBytes) {
-            // It goes out all the same: the other end is to say, too, what is wrong with its settings.
+            // Send the frame anyway, so that the peer also logs the mismatch in its settings.
             link.sizes().onSent(now, length, theirMaxEntryBytes);
         }
     }
 
-    /**
-     * Tells the peer that this member is alive. It is left out if there is no room for it, because enough other frames
-     * are on their way then.
-     */
+    /** Sends a keep-alive. It is skipped if there is no room, because enough other frames are then in flight. */
     void sendKeepAlive(final long now) {
         final MutableDirectBuffer buffer = claim(KeepAlive.LENGTH);
         if (buffer != null) {
@@ -216,15 +212,15 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    private void sendHandshake(final boolean refusesDouble) {
+    private void sendHandshake(final boolean refusesDuplicate) {
         final MutableDirectBuffer buffer = output.claim(Handshake.MAX_LENGTH);
-        commit(links.greeting().encode(buffer, output.claimedOffset(), refusesDouble), links.nowNs());
+        commit(links.greeting().encode(buffer, output.claimedOffset(), refusesDuplicate), links.nowNs());
         hasNamedCluster = links.greeting().isClusterKnown();
     }
 
     /**
-     * To be called when this member knows its cluster's id. A connection that came up before is told the id by one more
-     * handshake. A peer that has named another cluster meanwhile is refused now.
+     * Called when this member has learned its cluster ID. A connection that came up earlier is sent the ID in another
+     * handshake. A peer that has reported a different cluster in the meantime is refused now.
      */
     void onClusterKnown() {
         if (stage != Stage.UP || hasNamedCluster) {
@@ -233,20 +229,18 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         sendHandshake(false);
         final String reason = links.greeting().clusterRefusal(link.id(), theirClusterHigh, theirClusterLow);
         if (reason != null) {
-            // The other end must see the reason, as with a first handshake.
+            // The peer must be able to see the reason, as with the initial handshake.
             writeAtOnce();
             close("refused: " + reason);
         }
     }
 
-    /**
-     * Writes a last small frame before the connection is closed. If the socket is full, the other end does not get it.
-     */
+    /** Writes a final small frame before the connection is closed. If the socket is full, the frame is lost. */
     private void writeAtOnce() {
         try {
             wire().write(output, new ByteBuffer[NetLimits.BUFFERS_PER_WRITE]);
         } catch (final IOException e) {
-            // The connection is at its end in any case.
+            // The connection is about to be closed anyway.
             return;
         }
     }
@@ -278,7 +272,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         return input.length() > 0;
     }
 
-    /** Reads, although the selector has not reported the socket. */
+    /** Reads even though the selector has not reported the socket. */
     void readUnasked(final long now) throws IOException {
         nowNs = now;
         read();
@@ -287,7 +281,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private void onConnected() {
         if (link.dialsTls()) {
             stage = Stage.SHAKING_HANDS;
-            deadlineNs = nowNs + 2 * NetLimits.PEER_TLS_HANDSHAKE_NS; // the gate is stricter
+            deadlineNs = nowNs + 2 * NetLimits.PEER_TLS_HANDSHAKE_NS; // the handshaker times out first
             links.gate().dialed(channel, this);
         } else {
             greet();
@@ -302,19 +296,19 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         sendHandshake(false);
     }
 
-    /** The connection that this member dialed has left the gate. */
+    /** Called when the TLS handshake of this outgoing connection has succeeded or failed. */
     @Override
-    public void onPassed(final TlsHandshaker.Passed passed, final long now) {
+    public void onPassed(final TlsHandshaker.Passed result, final long now) {
         if (!isOpen()) {
             return;
         }
         nowNs = now;
-        if (passed.wire() == null) {
+        if (result.wire() == null) {
             link.onTlsFailed();
-            close(passed.failure());
+            close(result.failure());
             return;
         }
-        wire(passed.wire());
+        wire(result.wire());
         greet();
         links.readAgain(this);
     }
@@ -344,9 +338,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    /**
-     * The remaining bytes are less than a frame. Once they are at the front, the buffer has room for the whole frame.
-     */
+    /** The remaining bytes are less than one frame. After they are moved to the front, the whole frame fits. */
     private void makeRoom() {
         if (input.head == input.tail) {
             input.head = 0;
@@ -372,7 +364,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    /** A frame of entries may take long to arrive. Meanwhile the part that is here shows that the leader is alive. */
+    /** A frame of entries may take long to arrive. Meanwhile, the part received shows that the leader is alive. */
     private void tellOfEntriesUnderWay() {
         if (stage == Stage.UP
                 && input.length() >= PeerMessage.HEADER_LENGTH
@@ -388,10 +380,10 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
         final int length = input.buffer.getInt(input.head, ByteOrder.LITTLE_ENDIAN);
         if (PeekedChannel.isTls(length)) {
-            throw new ProtocolException("it speaks TLS, and tls-peers is off here");
+            throw new ProtocolException("the peer uses TLS, but tls-peers is off on this node");
         }
         if (length < 0 || length > NetLimits.MAX_HANDSHAKE_BYTES) {
-            throw new ProtocolException("no handshake, but a frame of " + Integer.toUnsignedString(length) + " bytes");
+            throw new ProtocolException("expected a handshake, but got a frame of " + Integer.toUnsignedString(length) + " bytes");
         }
     }
 
@@ -401,7 +393,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
                 if (message instanceof Handshake handshake) {
                     onHandshake(handshake);
                 } else {
-                    throw new ProtocolException("no handshake, but " + message);
+                    throw new ProtocolException("expected a handshake, but got " + message);
                 }
             }
             case CONFIRMING -> onConfirmation(message);
@@ -424,7 +416,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         try {
             check(handshake);
         } catch (final ProtocolException e) {
-            // The other end must see our handshake before the connection ends.
+            // The remote end must receive our handshake before the connection is closed.
             writeAtOnce();
             throw e;
         }
@@ -432,7 +424,10 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         stage = Stage.CONFIRMING;
     }
 
-    /** Refuses the other end if its handshake shows that it is no peer, and notes the cluster that it names. */
+    /**
+     * Refuses the remote end if its handshake is not that of a valid peer. Otherwise records its settings and cluster
+     * ID.
+     */
     private void check(final Handshake handshake) {
         final String reason = links.greeting().refusal(handshake, isDialed ? link : null);
         if (reason != null) {
@@ -453,7 +448,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void onConfirmation(final PeerMessage message) {
         if (!(message instanceof KeepAlive) || message.from() != link.id()) {
-            throw new ProtocolException("no confirmation of the handshake, but " + message);
+            throw new ProtocolException("expected a handshake confirmation, but got " + message);
         }
         if (links.greeting().isDouble(link.id(), theirIncarnation)) {
             throw new ProtocolException("another process has connected as member " + link.id() + " meanwhile");
@@ -479,7 +474,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void onPeerMessage(final PeerMessage message) {
         if (message == null) {
-            // A message of a later version. This one does not need to understand it.
+            // A message from a newer version, which this version may ignore.
             return;
         }
         if (message.from() != link.id()) {
@@ -496,19 +491,19 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             return;
         }
         if (message instanceof Handshake handshake) {
-            // The peer did not know its cluster's id at first, and tells it now.
+            // The peer did not know its cluster ID at first, and reports it now.
             check(handshake);
             return;
         }
         links.replica().onPeerMessage(link.id(), message);
     }
 
-    // The end.
+    // Closing.
 
     @Override
     public void onWritten() {
-        // The replica asks for room itself when it wants to send. But a read may have waited for an answer of TLS to
-        // leave.
+        // The replica claims space itself when it wants to send. However, a read may have been waiting for a TLS
+        // response to be written.
         if (stage == Stage.UP && wire().mayHoldBytes()) {
             links.readAgain(this);
         }
@@ -517,12 +512,12 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     @Override
     public void onFailure(final Exception reason) {
         if (isDialed && stage != Stage.UP && reason instanceof SSLException) {
-            // With TLS 1.3 the other end refuses a certificate only when this one takes the handshake for done.
+            // With TLS 1.3, the server rejects a certificate only after the client considers the handshake complete.
             link.onTlsFailed();
         }
         if (!isDialed && stage != Stage.UP && reason instanceof IOException) {
-            // A connection that ends before it is up needs no line in the log: it was a health check, or a member that
-            // gave up before this one ran.
+            // An incoming connection that ends before it is up is not logged: it was a health check, or a member that
+            // gave up before this node was running.
             links.forgetStranger(this);
             discard();
             return;
@@ -533,7 +528,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         close(reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage());
     }
 
-    /** Ends the connection, and tells the replica and the log if it was up. */
+    /** Closes the connection and logs the reason. Notifies the replica if the connection was up. */
     void close(final String reason) {
         if (!isOpen()) {
             return;
@@ -549,7 +544,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    /** Ends the connection without telling the replica or the log. */
+    /** Closes the connection without logging or notifying the replica. */
     void discard() {
         closeSocket();
         if (input != null) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes this member's handshake, and decides from the other end's handshake whether to refuse the connection. */
+/** Encodes this member's handshake, and validates the handshake of the remote end. */
 final class PeerHandshake {
     private final int nodeId;
     private final Membership members;
@@ -36,17 +36,17 @@ final class PeerHandshake {
     }
 
     /**
-     * @param refusesDouble whether it answers the handshake of a {@link #isDouble double}
+     * @param refusesDuplicate whether this responds to a {@link #isDuplicateProcess duplicate process}
      * @return the frame's length
      */
-    int encode(final MutableDirectBuffer buffer, final int offset, final boolean refusesDouble) {
+    int encode(final MutableDirectBuffer buffer, final int offset, final boolean refusesDuplicate) {
         final MemberSettings own = replica.settings();
         final Retained retention = own.retention().get(nodeId);
         handshake
                 .wrapAndEncode(buffer, offset, nodeId, replica.term())
                 .clusterId(replica.clusterIdHigh(), replica.clusterIdLow())
                 .blank(replica.isBlank())
-                .refusesDouble(refusesDouble)
+                .refusesDouble(refusesDuplicate)
                 .incarnation(incarnation)
                 .members(members.ids().toArray())
                 .levels(replica.speaks(), replica.level())
@@ -61,7 +61,7 @@ final class PeerHandshake {
         return handshake.frameLength();
     }
 
-    /** What another member's handshake says about it. */
+    /** Extracts another member's state and settings from its handshake. */
     static MemberSettings settingsOf(final Handshake theirs) {
         final Map<Integer, Retained> retention = new TreeMap<>();
         for (int i = 0; i < theirs.peerCount(); i++) {
@@ -83,30 +83,30 @@ final class PeerHandshake {
     }
 
     /**
-     * The reason to refuse a connection with this handshake, in words; null if there is none.
+     * Returns the reason to refuse a connection with this handshake, or null if it is acceptable.
      *
-     * @param dialed the link that dialed it; null where it was accepted
+     * @param dialed the link that opened the connection; null for an incoming connection
      */
     String refusal(final Handshake theirs, final PeerLink dialed) {
         if (theirs.protocolVersion() != Handshake.PROTOCOL_VERSION) {
-            return "it speaks version " + theirs.protocolVersion() + " of the protocol, this member "
+            return "the peer uses protocol version " + theirs.protocolVersion() + ", but this member uses "
                     + Handshake.PROTOCOL_VERSION;
         }
         if (!hasOurMembers(theirs)) {
-            return "its cluster has the members " + membersOf(theirs) + ", ours " + members;
+            return "the peer's cluster has members " + membersOf(theirs) + ", but this cluster has " + members;
         }
         if (theirs.from() == nodeId) {
-            return "it claims to be member " + theirs.from() + ", as this member is";
+            return "the peer claims to be member " + theirs.from() + ", which is this member's ID";
         }
         if (dialed != null && theirs.from() != dialed.id()) {
             return "member " + theirs.from() + " answers at the address of member " + dialed.id();
         }
         final PeerLink link = links.link(theirs.from());
         if (link == null) {
-            return "member " + theirs.from() + " is not of this cluster";
+            return "member " + theirs.from() + " is not in this cluster";
         }
         if (dialed == null && link.dials()) {
-            return "member " + theirs.from() + " dialed, which is for the lower id to do";
+            return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
         }
         final String foreign = clusterRefusal(theirs.from(), theirs.clusterIdHigh(), theirs.clusterIdLow());
         if (foreign != null) {
@@ -117,10 +117,10 @@ final class PeerHandshake {
             return tooOld;
         }
         if (theirs.level() > replica.speaks()) {
-            return "its cluster is of level " + theirs.level() + ", this member speaks only " + replica.speaks()
+            return "the peer's cluster is at feature level " + theirs.level() + ", but this member supports only level " + replica.speaks()
                     + (theirs.level() > Level.NEWEST
-                            ? ": start the newer program here"
-                            : ": set max-level=" + theirs.level() + " here, or remove the setting, and restart");
+                            ? ": upgrade this member"
+                            : ": set max-level=" + theirs.level() + " on this member, or remove the setting, and restart it");
         }
         if (dialed == null && isDouble(theirs.from(), theirs.incarnation())) {
             return "another process is connected as member " + theirs.from() + ", from "
@@ -134,9 +134,9 @@ final class PeerHandshake {
     }
 
     /**
-     * Whether there is already a connection with this member, but with another process. One of the two may run on a
-     * copy of the member's data: it would take the member's place and vote a second time, for a log that is long past.
-     * A member that has restarted is let in soon: its old connection is closed by then, or soon ended for its silence.
+     * Whether this member ID is already connected from a different process. One of the two processes may be running on
+     * a copy of the member's data: it would take the member's place and vote a second time, based on a stale log. A
+     * restarted member is admitted soon, because its old connection is already closed or is about to time out.
      */
     boolean isDouble(final int member, final long incarnation) {
         final PeerLink link = links.link(member);
@@ -144,8 +144,8 @@ final class PeerHandshake {
     }
 
     /**
-     * The reason why a member can't belong to this member's cluster, in words; null if it can. The ids may differ only
-     * while one side does not know its cluster yet. Both halves of its id are 0 then.
+     * Returns the reason why a member cannot belong to this cluster, or null if it can. The IDs may differ only while
+     * one side does not know its cluster ID yet, in which case both halves are 0.
      */
     String clusterRefusal(final int member, final long theirHigh, final long theirLow) {
         final long high = replica.clusterIdHigh();
@@ -153,13 +153,13 @@ final class PeerHandshake {
         if (!isClusterKnown() || (theirHigh | theirLow) == 0 || theirHigh == high && theirLow == low) {
             return null;
         }
-        return "member " + member + " is of cluster " + ClusterIdentity.idText(theirHigh, theirLow) + ", this one of "
+        return "member " + member + " belongs to cluster " + ClusterIdentity.idText(theirHigh, theirLow) + ", but this member belongs to "
                 + ClusterIdentity.idText(high, low);
     }
 
     /**
-     * The reason why a certificate can't be that of a member, in words; null if it can, or if there is none. Names are
-     * compared, never looked up.
+     * Returns the reason why a certificate cannot belong to the member, or null if it can or if there is no
+     * certificate. Names are compared, never resolved.
      */
     String certificateRefusal(final int member, final X509Certificate certificate) {
         final String host = links.link(member).host();
@@ -180,7 +180,7 @@ final class PeerHandshake {
         return false;
     }
 
-    /** Whether this member knows which cluster it belongs to. Once known, that never changes. */
+    /** Whether this member knows its cluster ID. Once known, the ID never changes. */
     boolean isClusterKnown() {
         return (replica.clusterIdHigh() | replica.clusterIdLow()) != 0;
     }

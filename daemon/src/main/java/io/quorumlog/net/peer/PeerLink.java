@@ -17,17 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link to one other member: at most one connection at a time. {@code docs/internals/peer-connections.md} says which member dials,
- * and when. If the accepting side still has an older connection of the same process, the newest replaces it, because
- * the dialer knows better whether the old one works. Another process is refused ({@link PeerHandshake#isDouble}).
+ * The link to one other member, which has at most one connection at a time. {@code docs/internals/peer-connections.md}
+ * describes which member dials, and when. If the accepting side still has an older connection from the same process,
+ * the new one replaces it, because the dialer knows better whether the old one works. A different process is refused
+ * ({@link PeerHandshake#isDuplicateProcess}).
  *
- * <p>Each attempt to dial is bounded, and the pauses between attempts double up to a limit. A pause counts from the
- * beginning of the attempt, so that a peer whose packets get lost is tried again as soon as an attempt has timed out.
+ * <p>Each connection attempt has a timeout, and the backoff between attempts doubles up to a limit. The backoff counts
+ * from the start of the attempt, so a peer whose packets are lost is retried as soon as an attempt times out.
  */
 public final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-    /** A keep-alive is sent up to this much earlier in a turn that is taken anyway, which saves a wake-up. */
+    /** A keep-alive is sent up to this much early if the loop is awake anyway, which saves a wake-up. */
     public static final long KEEP_ALIVE_EARLY_NS = NetSettings.KEEP_ALIVE_NS / 5;
 
     private final PeerLinks links;
@@ -37,19 +38,19 @@ public final class PeerLink {
     private final LogRateLimiter changes = new LogRateLimiter(6, TimeUnit.SECONDS.toNanos(15));
     private final LogRateLimiter failures = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(1));
     /**
-     * Apart from {@link #changes}: a peer that is away for varying reasons must not use up the lines about the link's
-     * changes.
+     * Separate from {@link #changes}, so that a peer that is unreachable for varying reasons does not use up the log
+     * budget for link state changes.
      */
     private final LogRateLimiter reasons = new LogRateLimiter(2, TimeUnit.SECONDS.toNanos(30));
 
     private final OversizedEntryLogger sizes;
     private final SettingsMismatchLogger settings;
-    /** The failure that the log named last since there was a connection; null if none. */
+    /** The failure most recently logged since the link was last up; null if there is none. */
     private String loggedFailure;
 
     /** The connection that is up; null if there is none. */
     private PeerConnection current;
-    /** The connection that is being dialed; null if there is none, and always while {@link #current} is set. */
+    /** The connection being dialed; null if there is none, and always null while {@link #current} is set. */
     private PeerConnection attempt;
 
     private long nextAttemptNs;
@@ -57,9 +58,9 @@ public final class PeerLink {
     private long attempts;
     private long pauseNs = NetLimits.FIRST_REDIAL_PAUSE_NS;
     private long upSinceNs;
-    /** Whether the attempt that is under way speaks TLS. */
+    /** Whether the current attempt uses TLS. */
     private boolean dialsTls;
-    /** Whether the next one is plain, because the peer did not take TLS. */
+    /** Whether the next attempt uses plaintext, because TLS failed with this peer. */
     private boolean isPlainDue;
 
     /** @param own this member's settings */
@@ -81,12 +82,12 @@ public final class PeerLink {
         return peer.id();
     }
 
-    /** The host by which the cluster's settings name the peer. */
+    /** Returns the peer's host, as written in the cluster settings. */
     String host() {
         return peer.host();
     }
 
-    /** The connection by which frames go; null if there is none. */
+    /** Returns the connection that is up, or null if there is none. */
     PeerConnection current() {
         return current;
     }
@@ -95,22 +96,22 @@ public final class PeerLink {
         return sizes;
     }
 
-    /** Whether it is for this member to dial. */
+    /** Whether this member is the side that dials. */
     boolean dials() {
         return dials;
     }
 
-    /** Whether the connection that is being dialed is to speak TLS. */
+    /** Whether the connection being dialed uses TLS. */
     boolean dialsTls() {
         return dialsTls;
     }
 
-    /** The peer did not take TLS. It may be of an older release, or have it turned off. */
+    /** Called when TLS failed. The peer may run an older release or have TLS turned off. */
     void onTlsFailed() {
         isPlainDue = links.tls().peers() == TlsMode.BOTH;
     }
 
-    /** Attempts to reach the peer since the start. */
+    /** Returns the number of connection attempts since startup. */
     public long attempts() {
         return attempts;
     }
@@ -120,7 +121,7 @@ public final class PeerLink {
         attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
     }
 
-    // Time.
+    // Timers.
 
     void fireTimers(final long nowNs) {
         if (current != null) {
@@ -145,7 +146,7 @@ public final class PeerLink {
         }
     }
 
-    /** How long the loop may wait before something is due here. The end of a lookup wakes it. */
+    /** Returns the time until the next timer is due. A finished lookup wakes the loop by itself. */
     long waitNs(final long nowNs) {
         if (current != null) {
             final long silence = current.lastReceivedNs() + links.silenceNs() - nowNs;
@@ -171,7 +172,7 @@ public final class PeerLink {
             onAttemptFailed(lookup.failure(), nowNs);
             return;
         }
-        // A name may stand for several machines or address families. They are tried one after the other.
+        // A name may resolve to several machines or address families. Successive attempts rotate through them.
         final InetAddress address = addresses[(int) (attempts % addresses.length)];
         final InetSocketAddress target = new InetSocketAddress(address, peer.port());
         SocketChannel channel = null;
@@ -224,7 +225,7 @@ public final class PeerLink {
 
     // The connection.
 
-    /** The handshake is done, on both sides. */
+    /** Called when both sides have completed the handshake. */
     void onUp(final PeerConnection connection, final long nowNs) {
         if (current != null) {
             current.close("replaced by a newer connection");
@@ -241,7 +242,7 @@ public final class PeerLink {
                     connection.isEncrypted() ? " tls=yes" : "",
                     changes.omitted());
         }
-        // First, so that a member that is asked for its vote has been asked for its clock before.
+        // This comes first, so that a member is asked for its clock before it is asked for its vote.
         links.clock().onConnection(peer.id(), true);
         settings.onUp(connection.theirElectionTimeoutMs(), connection.isPeerOnPageCache());
         final MemberSettings theirs = connection.theirSettings();
@@ -250,21 +251,21 @@ public final class PeerLink {
         links.replica().onPeerConnection(peer.id(), true);
     }
 
-    /** To be called when the cluster's level has risen. */
+    /** Called when the cluster's feature level has risen. */
     void onLevel() {
         if (current != null) {
             current.onLevel();
         }
     }
 
-    /** To be called when this member knows its cluster's id. */
+    /** Called when this member has learned its cluster ID. */
     void onClusterKnown() {
         if (current != null) {
             current.onClusterKnown();
         }
     }
 
-    /** The connection that was up is closed. */
+    /** Called when a connection that was up has been closed. */
     void onDown(final PeerConnection connection, final String reason, final long nowNs) {
         if (connection != current) {
             return;
@@ -273,7 +274,7 @@ public final class PeerLink {
         if (nowNs - upSinceNs >= NetLimits.PROVEN_LINK_NS) {
             pauseNs = NetLimits.FIRST_REDIAL_PAUSE_NS;
         }
-        // A peer that broke the connection is hardly ever back at once, and an election may have to come first.
+        // A peer that dropped the connection is rarely back immediately, and an election may be more urgent.
         attemptBeganNs = nowNs;
         scheduleAttempt(nowNs);
         if (changes.permits(nowNs)) {
@@ -283,7 +284,7 @@ public final class PeerLink {
         links.replica().onPeerConnection(peer.id(), false);
     }
 
-    /** Ends all connections without telling the replica, at the node's end. */
+    /** Closes all connections at shutdown, without notifying the replica. */
     void discard() {
         if (current != null) {
             current.discard();

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All connections to other members: the links, and the connections on the peer port that have not said yet whose they
- * are. The loop's thread only.
+ * All peer connections: the links to the other members, and the connections on the peer port that have not identified
+ * themselves yet. Loop thread only.
  */
 public final class PeerLinks implements PeerTransport {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
@@ -51,9 +51,9 @@ public final class PeerLinks implements PeerTransport {
     private final int maxOutputBytes;
     private final int maxStrangers;
     private final ArrayDeque<PeerConnection> strangers = new ArrayDeque<>(NetLimits.MAX_STRANGERS);
-    /** Connections that hold bytes of which the selector does not know. */
+    /** Connections with buffered input that the selector does not report. */
     private final ArrayDeque<PeerConnection> unread = new ArrayDeque<>();
-    /** Where connections find out whether they speak TLS; null if none does. */
+    /** Detects TLS on peer connections and performs the TLS handshakes; null if peer TLS is off. */
     private final TlsHandshaker gate;
 
     private final LogRateLimiter refusals = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(10));
@@ -63,45 +63,46 @@ public final class PeerLinks implements PeerTransport {
     private PeerHandshake greeting;
     private long nowNs;
     private PeerConnection claimed;
-    /** Whether the links have heard that the cluster's id is known. */
+    /** Whether the links have been notified that the cluster ID is known. */
     private boolean hasToldCluster;
 
-    /** The cluster's level, as the links have heard. */
+    /** The feature level of which the links were last notified. */
     private int toldLevel;
 
-    /** See {@link #rest}. */
+    /** See {@link #setQuiescent}. */
     private boolean isQuiescent;
 
     /**
-     * @param memory sizes of the connections' buffers
-     * @param maxStrangers most connections that have not said yet who they are; one more closes the oldest
-     * @param resolvers runs lookups of names
+     * @param memory the sizes of the connections' buffers
+     * @param maxUnidentified maximum number of unidentified connections; exceeding it closes the oldest
+     * @param resolvers runs DNS lookups
      * @param wakeup wakes the loop
-     * @throws IOException if the system gives no selector
+     * @throws IOException if a selector cannot be opened
      */
     public PeerLinks(
             final NetSettings settings,
             final NetMemory memory,
-            final int maxStrangers,
+            final int maxUnidentified,
             final Selector selector,
             final PendingWrites writes,
             final Executor resolvers,
             final Runnable wakeup)
             throws IOException {
         this.settings = settings;
-        this.gate = tls().peers() == TlsMode.OFF ? null : TlsHandshaker.forMembers(tls(), maxStrangers, wakeup);
-        this.maxStrangers = maxStrangers;
+        this.gate = tls().peers() == TlsMode.OFF ? null : TlsHandshaker.forMembers(tls(), maxUnidentified, wakeup);
+        this.maxStrangers = maxUnidentified;
         this.selector = selector;
         this.writes = writes;
         this.reader = new FrameReader(settings.peerLimits());
         this.inputBytes = memory.peerInputBytes();
         this.maxOutputBytes = memory.peerOutputBytes();
-        // The number of connections, and the bound of each, limit what is taken. Only free buffers need a bound here.
+        // The number of connections and their individual limits bound the buffers in use. Only free buffers need a
+        // limit here.
         final int peers = settings.peers().size();
-        final long strangersBytes = (long) maxStrangers * NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
-        this.inputs = new BufferPool(Long.MAX_VALUE, (long) peers * inputBytes + strangersBytes);
-        this.outputs = new BufferPool(Long.MAX_VALUE, (long) peers * maxOutputBytes + strangersBytes);
-        // A candidate writes to all other members in one turn, and the whole cluster waits for it then.
+        final long unidentifiedBytes = (long) maxUnidentified * NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
+        this.inputs = new BufferPool(Long.MAX_VALUE, (long) peers * inputBytes + unidentifiedBytes);
+        this.outputs = new BufferPool(Long.MAX_VALUE, (long) peers * maxOutputBytes + unidentifiedBytes);
+        // Preallocate, because a candidate writes to all other members in one iteration while the whole cluster waits.
         outputs.prepare(peers, maxOutputBytes);
         this.links = new PeerLink[peers];
         for (int i = 0; i < links.length; i++) {
@@ -143,13 +144,13 @@ public final class PeerLinks implements PeerTransport {
         claimed.commit(length, nowNs);
     }
 
-    // The loop's calls.
+    // Called by the event loop.
 
     public void time(final long now) {
         nowNs = now;
     }
 
-    /** Does what is due on the links and on connections that have not greeted. */
+    /** Runs the due timers of the links and of the unidentified connections. */
     public void fireTimers() {
         if (!hasToldCluster && greeting.isClusterKnown()) {
             hasToldCluster = true;
@@ -172,7 +173,7 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    /** How long the loop may wait before something is due here. */
+    /** Returns the time until the next timer is due. */
     public long waitNs(final long now) {
         long waitNs = strangers.isEmpty()
                 ? Long.MAX_VALUE
@@ -184,9 +185,9 @@ public final class PeerLinks implements PeerTransport {
     }
 
     /**
-     * Sets whether the loop sleeps on when members send something. {@link #readAtRest} finds it in the next turn, which
-     * begins after a heartbeat at the latest. A connection with a part of a frame still wakes the loop, because the
-     * rest of a large frame does not fit the socket's buffer.
+     * Sets quiescent mode, in which input from peers does not wake the loop. {@link #readWhileQuiescent} reads it in
+     * the next iteration, which starts after one heartbeat interval at the latest. A connection with a partial frame
+     * still wakes the loop, because the rest of a large frame does not fit in the socket's buffer.
      */
     public void rest(final boolean on) {
         isQuiescent = on;
@@ -198,7 +199,7 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    /** Reads what the members have sent without waking the loop. */
+    /** In quiescent mode, reads the input that arrived without waking the loop. */
     public void readAtRest(final long now) {
         for (int i = 0; i < links.length && isQuiescent; i++) {
             final PeerConnection current = links[i].current();
@@ -217,7 +218,7 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    /** Lets a connection be read in one of the next turns, which begin at once. */
+    /** Schedules a connection to be read in an upcoming iteration. The loop does not block until then. */
     void readAgain(final PeerConnection connection) {
         if (!connection.isToBeReadAgain) {
             connection.isToBeReadAgain = true;
@@ -225,16 +226,16 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    /** Whether a connection holds bytes that can be read without a wait. */
+    /** Whether any connection has buffered input that can be read without waiting. */
     public boolean holdBytes() {
         return !unread.isEmpty();
     }
 
-    /** Takes what has come through the gate, and reads what no selector reports. */
+    /** Takes the results of the {@link TlsHandshaker}, and reads buffered input that the selector does not report. */
     public void readHeld(final long now) {
         if (gate != null) {
-            for (TlsHandshaker.Passed passed = gate.next(); passed != null; passed = gate.next()) {
-                onPassed(passed, now);
+            for (TlsHandshaker.Passed result = gate.next(); result != null; result = gate.next()) {
+                onPassed(result, now);
             }
         }
         for (int i = unread.size(); i > 0; i--) {
@@ -246,31 +247,31 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    private void onPassed(final TlsHandshaker.Passed passed, final long now) {
-        if (passed.dialed() != null) {
-            passed.dialed().onPassed(passed, now);
-        } else if (passed.wire() != null) {
-            welcome(passed.socket(), passed.wire());
-        } else if (passed.failure() != null) {
-            logRefusal(passed.address(), passed.failure());
+    private void onPassed(final TlsHandshaker.Passed result, final long now) {
+        if (result.dialed() != null) {
+            result.dialed().onPassed(result, now);
+        } else if (result.wire() != null) {
+            welcome(result.socket(), result.wire());
+        } else if (result.failure() != null) {
+            logRefusal(result.address(), result.failure());
         }
     }
 
-    /** Users may have certificates of the same signer. They are sent away before they hear anything of the cluster. */
-    private void welcome(final SocketChannel socket, final Transport wire) {
-        if (tls().peers() == TlsMode.ONLY && !greeting.isOfMember(wire.certificate())) {
+    /** Clients may have certificates from the same CA. Rejects them before they learn anything about the cluster. */
+    private void welcome(final SocketChannel socket, final Transport transport) {
+        if (tls().peers() == TlsMode.ONLY && !greeting.isOfMember(transport.certificate())) {
             final String address = Sockets.remoteAddress(socket);
-            wire.close();
+            transport.close();
             logRefusal(
                     address,
-                    "refused: its certificate is for " + CertificateNames.describe(wire.certificate())
-                            + ", which is no other member's host");
+                    "refused: its certificate is for " + CertificateNames.describe(transport.certificate())
+                            + ", which is not the host of any other member");
             return;
         }
-        greet(socket, wire);
+        greet(socket, transport);
     }
 
-    /** Somebody has connected to the peer port. */
+    /** Handles a new connection on the peer port. */
     public void onAccepted(final SocketChannel channel) {
         if (gate == null) {
             greet(channel, Transport.plain(channel));
@@ -279,41 +280,41 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    private void greet(final SocketChannel channel, final Transport wire) {
+    private void greet(final SocketChannel channel, final Transport transport) {
         if (strangers.size() == maxStrangers) {
             strangers.peekFirst().close("too many connections without a handshake");
         }
-        final PeerConnection stranger = PeerConnection.accepted(this, channel, wire, nowNs);
-        strangers.addLast(stranger);
+        final PeerConnection connection = PeerConnection.accepted(this, channel, transport, nowNs);
+        strangers.addLast(connection);
         try {
-            stranger.begin();
+            connection.begin();
         } catch (IOException e) {
-            stranger.onFailure(e);
+            connection.onFailure(e);
             return;
         }
-        if (wire.mayHoldBytes()) {
-            readAgain(stranger);
+        if (transport.mayHoldBytes()) {
+            readAgain(connection);
         }
     }
 
-    /** Whether frames can go to that member now. */
+    /** Whether frames can currently be sent to the member. */
     public boolean isConnected(final int member) {
         final PeerLink link = link(member);
         return link != null && link.current() != null;
     }
 
-    /** Whether frames to that member go by TLS. */
+    /** Whether the connection to the member uses TLS. */
     public boolean isEncrypted(final int member) {
         return isConnected(member) && link(member).current().isEncrypted();
     }
 
-    /** Ends all connections, without telling the replica. */
+    /** Closes all connections without notifying the replica. */
     public void close() {
         for (final PeerLink link : links) {
             link.discard();
         }
-        for (final PeerConnection stranger : strangers) {
-            stranger.discard();
+        for (final PeerConnection connection : strangers) {
+            connection.discard();
         }
         strangers.clear();
         if (gate != null) {
@@ -321,9 +322,12 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    // What the connections ask.
+    // Called by the connections.
 
-    /** A member asks for this one's clock, or tells its own: the next entry, perhaps of this turn, is stamped by it. */
+    /**
+     * Handles a member's clock request or reading. The result applies to the timestamp of the next entry, which may be
+     * appended in this same iteration.
+     */
     void onClockReading(final int member, final ClockReading reading) {
         final long beforeMs = clock.stampMs();
         clock.onReading(member, reading);
@@ -332,7 +336,7 @@ public final class PeerLinks implements PeerTransport {
         }
     }
 
-    /** The link to a member; null for one that is no peer. */
+    /** Returns the link to a member, or null if the ID is not that of a peer. */
     public PeerLink link(final int member) {
         for (int i = 0; i < links.length; i++) {
             if (links[i].id() == member) {
@@ -343,9 +347,9 @@ public final class PeerLinks implements PeerTransport {
     }
 
     /**
-     * The address that a connection to {@code target} is to leave from; null lets the system choose. The bind address
-     * is used only if the operator named it, and if packets from it can reach the target at all: not from loopback to
-     * another machine.
+     * Returns the source address for a connection to {@code target}, or null to let the system choose. The bind address
+     * is used only if the operator specified it and it can reach the target; a loopback address cannot reach another
+     * machine.
      */
     InetAddress sourceFor(final InetAddress target) {
         final InetAddress source = settings.bindAddress();
@@ -355,18 +359,18 @@ public final class PeerLinks implements PeerTransport {
         return settings.pinSource() && fits ? source : null;
     }
 
-    /** Connections that have not said whose they are. */
+    /** Returns the number of connections that have not identified themselves. */
     public int strangers() {
         return strangers.size();
     }
 
-    void forgetStranger(final PeerConnection stranger) {
-        strangers.remove(stranger);
+    void forgetStranger(final PeerConnection connection) {
+        strangers.remove(connection);
     }
 
-    void onStrangerClosed(final PeerConnection stranger, final String reason) {
-        strangers.remove(stranger);
-        logRefusal(stranger.address(), reason);
+    void onStrangerClosed(final PeerConnection connection, final String reason) {
+        strangers.remove(connection);
+        logRefusal(connection.address(), reason);
     }
 
     private void logRefusal(final String address, final String reason) {
@@ -376,10 +380,10 @@ public final class PeerLinks implements PeerTransport {
     }
 
     /**
-     * Holds a certificate against the host that the settings name for a member, so that no member can say that it is
-     * another. While plain connections are taken too, it would guard nothing to refuse one.
+     * Checks a certificate against the member's configured host, so that no member can impersonate another. While
+     * plaintext connections are also accepted, refusing it would add no security, so a mismatch is only logged.
      *
-     * @param certificate null if the connection is plain
+     * @param certificate null for a plaintext connection
      */
     void checkCertificate(final int member, final X509Certificate certificate) {
         final String reason = greeting.certificateRefusal(member, certificate);
@@ -414,7 +418,6 @@ public final class PeerLinks implements PeerTransport {
         return inputs;
     }
 
-    /** What is said, and checked, when a connection begins. */
     PeerHandshake greeting() {
         return greeting;
     }

@@ -4,7 +4,7 @@ import io.quorumlog.net.io.NetSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs where a peer's settings differ from this member's though they should be alike, once for each of its values. */
+/** Warns when a setting that should be the same on all members differs on a peer, once per value. */
 final class SettingsMismatchLogger {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsMismatchLogger.class);
 
@@ -23,15 +23,15 @@ final class SettingsMismatchLogger {
         fsync = own.fsync();
     }
 
-    /** @param theirElectionTimeoutMs 0 if the peer says none of its settings */
+    /** @param theirElectionTimeoutMs 0 if the peer reports no settings */
     void onUp(final int theirElectionTimeoutMs, final boolean isPageCache) {
         if (theirElectionTimeoutMs == 0) {
             return;
         }
         if (theirElectionTimeoutMs != electionTimeoutMs && theirElectionTimeoutMs != saidElectionTimeoutMs) {
             LOG.warn(
-                    "member {} has election-timeout-ms={}, this member {}: the longer one decides how soon a lost leader is"
-                            + " replaced; set the same on all members",
+                    "member {} has election-timeout-ms={}, but this member has {}: the longer timeout determines the"
+                            + " failover time; set the same value on all members",
                     peer,
                     theirElectionTimeoutMs,
                     electionTimeoutMs);
@@ -39,8 +39,8 @@ final class SettingsMismatchLogger {
         saidElectionTimeoutMs = theirElectionTimeoutMs;
         if (isPageCache == fsync && !isDurabilitySaid) {
             LOG.warn(
-                    "member {} has durability={}, this member {}: a power failure may cost acknowledged entries; set fsync on"
-                            + " all members, unless that is what you want",
+                    "member {} has durability={}, but this member has {}: a power failure may lose acknowledged"
+                            + " entries; set durability=fsync on all members unless this is intended",
                     peer,
                     isPageCache ? "page-cache" : "fsync",
                     fsync ? "fsync" : "page-cache");

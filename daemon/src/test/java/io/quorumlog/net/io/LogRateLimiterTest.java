@@ -16,7 +16,7 @@ class LogRateLimiterTest {
         assertFalse(throttle.permits(-950));
         assertFalse(throttle.permits(-901));
         assertTrue(throttle.permits(-900));
-        assertEquals(" (and 2 more before)", throttle.omitted());
+        assertEquals(" (similar messages suppressed: 2)", throttle.omitted());
         assertEquals("", throttle.omitted());
         assertFalse(throttle.permits(-899));
         assertTrue(throttle.permits(1_000_000));

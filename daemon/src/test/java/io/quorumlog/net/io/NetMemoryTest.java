@@ -72,8 +72,9 @@ class NetMemoryTest {
         final IOException e = assertThrows(IOException.class, () -> NetMemory.of(settings(2, 1 << 24), 64 * MEBIBYTE));
 
         assertEquals(
-                "max-entry-bytes=16777216 with 2 peers needs 155 MiB of direct memory, there are 64: what"
-                        + " -XX:MaxDirectMemorySize allows, and this machine or container has beside -Xmx and 92 MiB for the JVM and the log's end",
+                "max-entry-bytes=16777216 with 2 peers needs 155 MiB of direct memory, but only 64 MiB are available:"
+                        + " the limit is the lower of -XX:MaxDirectMemorySize and the memory of this machine or"
+                        + " container minus -Xmx and 92 MiB for the JVM and log buffers",
                 e.getMessage());
     }
 
@@ -85,7 +86,7 @@ class NetMemoryTest {
 
         assertEquals(NetMemory.of(settings(2, 1 << 20), 160 * MEBIBYTE), NetMemory.of(settings(2, 1 << 20), fits));
         final IOException e = assertThrows(IOException.class, () -> NetMemory.of(settings(2, 1 << 20), tooSmall));
-        assertTrue(e.getMessage().contains("there are 0"), e.getMessage());
+        assertTrue(e.getMessage().contains("but only 0 MiB"), e.getMessage());
     }
 
     @Test

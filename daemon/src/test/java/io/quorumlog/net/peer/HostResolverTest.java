@@ -90,7 +90,7 @@ class HostResolverTest {
 
         assertTrue(lookup.isDone(NetLimits.NAME_LOOKUP_NS));
         assertNull(lookup.take());
-        assertEquals("no answer within 500 ms to who host peer is", lookup.failure());
+        assertEquals("DNS lookup of host peer timed out after 500 ms", lookup.failure());
     }
 
     @Test
