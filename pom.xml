@@ -114,7 +114,7 @@
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
     <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
-    <checked.packages>auth|state|status|command|codec/command|client/cli/cluster</checked.packages>
+    <checked.packages>auth|state|status|command|codec/command|client/cli/cluster|bench/Report[A-Za-z]+</checked.packages>
 
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
@@ -663,7 +663,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/io/quorumlog/(${checked.packages})/).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/io/quorumlog/(${checked.packages})[/.]).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>

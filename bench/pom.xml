@@ -31,6 +31,10 @@
       <artifactId>quorumlog-daemon</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorumlog</groupId>
+      <artifactId>quorumlog-processes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

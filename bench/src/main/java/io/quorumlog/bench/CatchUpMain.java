@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scripts/bench catch-up",
         description = {
-            "How fast a follower without data is brought up to date while others append, and what those feel of it:",
-            "their latency before, and from the start of the follower's process until it has everything.",
+            "Measures how fast an empty follower catches up under load, and the latency of appends",
+            "before the follower starts and while it catches up.",
         },
         sortOptions = false)
 final class CatchUpMain implements Callable<Integer> {
@@ -45,29 +45,33 @@ final class CatchUpMain implements Callable<Integer> {
             names = "--log-mb",
             paramLabel = "MB",
             defaultValue = "2200",
-            description = "length of the log before that; default: 2200")
+            description = "size of the log to copy; default: 2200")
     private long logMb;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "appends a second (default: half of what the cluster took while the log was made)")
+            description = "appends per second (default: half of the cluster's maximum)")
     private double rate;
 
     @Option(
             names = "--durability",
             paramLabel = "fsync|page-cache",
             defaultValue = "fsync",
-            description = "of the nodes; default: fsync")
+            description = "the nodes' durability; default: fsync")
     private String durability;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "how often; default: 1")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "number of measurements; default: 1")
     private int rounds;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "print this")
+            description = "print this help")
     private boolean help;
 
     @Spec
@@ -82,9 +86,9 @@ final class CatchUpMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Program.check(spec, logMb > 0, "--log-mb", "must be above 0");
-        Program.check(spec, rate >= 0, "--rate", "must be above 0");
-        Program.check(spec, rounds > 0, "--rounds", "must be above 0");
+        Program.check(spec, logMb > 0, "--log-mb", "must be positive");
+        Program.check(spec, rate >= 0, "--rate", "must be positive");
+        Program.check(spec, rounds > 0, "--rounds", "must be positive");
         try (LocalCluster cluster = LocalCluster.launch(MEMBERS, "--durability=" + durability)) {
             final double saturated = fill(cluster);
             final double appends = rate > 0 ? rate : saturated / 2;
@@ -158,7 +162,7 @@ final class CatchUpMain implements Callable<Integer> {
             final Map<String, String> status = NodeQuery.status(leader);
             if (!status.isEmpty()) {
                 if (!"leader".equals(status.get("role")) || !term.equals(status.get("term"))) {
-                    throw new IOException("the leader of term " + term + " leads no more");
+                    throw new IOException("the leader of term " + term + " lost leadership");
                 }
                 final Matcher match = CONNECTED_MATCH.matcher(status.get("member_" + follower));
                 if (match.find() && Long.parseLong(match.group(1)) >= wanted) {

@@ -11,7 +11,8 @@ import java.util.List;
  */
 record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
     static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
-    static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, nobody reads", 1, 0, 0);
+    static final ClientLoad PIPELINES = new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0);
+    static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, no consumers", 1, 0, 0);
 
     /** Makes many short turns. The JVM compiles a node's loop only after some ten thousand of them. */
     static final ClientLoad WARM_UP = new ClientLoad("warm-up", "warm-up", 3, 3, 0);
@@ -25,7 +26,7 @@ record ClientLoad(String name, String title, int writers, int inFlight, int tail
                     UNREAD,
                     new ClientLoad("tails-50", "1 client at 2,000/s, 50 tails", 1, 0, 50),
                     new ClientLoad("tails-200", "1 client at 2,000/s, 200 tails", 1, 0, 200)),
-            List.of(new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0)));
+            List.of(PIPELINES));
 
     private static final int RATE = 2000;
     private static final int WARM_UP_SHARE = 4;

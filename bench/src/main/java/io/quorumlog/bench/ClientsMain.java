@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scripts/bench clients",
         description = {
-            "Many clients with one append each, and many tails, at three flushed nodes. In turn with one Redis that has"
-                    + " appendfsync always, where that is installed. Prints medians, and ratios with their range."
+            "Measures many clients and many tails on three nodes with durability=fsync, alternating with one Redis"
+                    + " (appendfsync always) if it is installed. Prints medians, and ratios with their range."
         },
         sortOptions = false)
 final class ClientsMain implements Callable<Integer> {
@@ -40,35 +40,36 @@ final class ClientsMain implements Callable<Integer> {
             names = "--rows",
             paramLabel = "ROW",
             split = ",",
-            description = "of 1, 50, 1000, tails-0, tails-50, tails-200, pipelines, rest; default: all")
+            description = "any of 1, 50, 1000, tails-0, tails-50, tails-200, pipelines, rest; default: all")
     private List<String> rows = new ArrayList<>();
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "7",
-            description = "turns that each has in a row; default: 7")
+            description = "measurements per row and server; default: 7")
     private int rounds;
 
-    @Option(names = "--seconds", paramLabel = "S", defaultValue = "1", description = "of a turn; default: 1")
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "1",
+            description = "length of one measurement; default: 1")
     private double seconds;
 
     @Option(
             names = "--redis",
             paramLabel = "PROGRAM",
-            description = "default: redis-server, if there is one; none: without")
+            description = "default: redis-server, if installed; none skips Redis")
     private String redis;
 
-    @Option(
-            names = "--against",
-            paramLabel = "CLONE",
-            description = "another clone of quorumlog, built, that takes turns, too")
+    @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
     private List<Path> clones = new ArrayList<>();
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "print this")
+            description = "print this help")
     private boolean help;
 
     @Spec
@@ -85,9 +86,9 @@ final class ClientsMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Program.check(spec, ROWS.containsAll(rows), "--rows", "must be of " + String.join(", ", ROWS));
-        Program.check(spec, rounds > 0, "--rounds", "must be above 0");
-        Program.check(spec, seconds > 0, "--seconds", "must be above 0");
+        Program.check(spec, ROWS.containsAll(rows), "--rows", "must be among " + String.join(", ", ROWS));
+        Program.check(spec, rounds > 0, "--rounds", "must be positive");
+        Program.check(spec, seconds > 0, "--seconds", "must be positive");
         for (final Path clone : clones) {
             Program.check(
                     spec,
@@ -181,10 +182,10 @@ final class ClientsMain implements Callable<Integer> {
         results.forEach((name, series) -> {
             final StringBuilder line = new StringBuilder(series.text());
             if (unread.containsKey(name)) {
-                line.append("  p50 by that without tails: ").append(series.ratioTo(unread.get(name), Series.P50));
+                line.append("  p50 relative to no tails: ").append(series.ratioTo(unread.get(name), Series.P50));
             }
             if (series != own) {
-                line.append("  ").append(OWN).append(" by this:");
+                line.append("  ").append(OWN).append(" relative to this:");
                 if (!load.hasFixedRate()) {
                     line.append(" rate ")
                             .append(own.ratioTo(series, Series.RATE))

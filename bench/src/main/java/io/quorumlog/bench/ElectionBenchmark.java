@@ -67,12 +67,7 @@ public class ElectionBenchmark {
         final List<String> settings =
                 new ArrayList<>(List.of("--durability=" + durability, "--election-timeout-ms=" + electionTimeoutMs));
         if (!certificates.isEmpty()) {
-            settings.addAll(List.of(
-                    "--tls-cert=" + certificates + "/localhost.crt",
-                    "--tls-key=" + certificates + "/localhost.key",
-                    "--tls-ca=" + certificates + "/ca.crt",
-                    "--tls-peers=only",
-                    "--anonymous=any"));
+            settings.addAll(LocalCluster.peerTls(certificates));
         }
         cluster = LocalCluster.launch(MEMBERS, settings.toArray(new String[0]));
     }

@@ -38,7 +38,7 @@ final class LoadMain implements Callable<Integer> {
         @Option(
                 names = "--rate",
                 paramLabel = "N",
-                description = "appends a second, at fixed times (within 0.1 ms) whatever comes back")
+                description = "appends per second, sent on schedule (within 0.1 ms) without waiting for replies")
         private double rate;
 
         @Option(names = "--inflight", paramLabel = "N", description = "appends in flight (default: 1024)")
@@ -64,21 +64,21 @@ final class LoadMain implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "S",
             defaultValue = "5",
-            description = "the same load before that, not counted; default: 5")
+            description = "seconds of load before the measurement; default: 5")
     private double warmUpSeconds;
 
     @Option(
             names = "--servers",
             paramLabel = "HOST:PORT,…",
             split = ",",
-            description = "members of a cluster that runs (default: three nodes started for this, then ended)")
+            description = "members of a running cluster (default: three temporary nodes)")
     private List<String> servers = new ArrayList<>();
 
     @Option(
             names = "--durability",
             paramLabel = "fsync|page-cache",
             defaultValue = "fsync",
-            description = "of the nodes started for this; default: fsync")
+            description = "the temporary nodes' durability; default: fsync")
     private String durability;
 
     @Option(names = "--json", description = "print one JSON object")
@@ -87,7 +87,7 @@ final class LoadMain implements Callable<Integer> {
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "print this")
+            description = "print this help")
     private boolean help;
 
     @Spec
@@ -102,11 +102,11 @@ final class LoadMain implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Program.check(spec, pace.rate >= 0, "--rate", "must be above 0");
-        Program.check(spec, pace.inFlight >= 0, "--inflight", "must be above 0");
-        Program.check(spec, connections >= 0, "--connections", "must be above 0");
-        Program.check(spec, payloadBytes >= 0, "--payload", "must not be below 0");
-        Program.check(spec, seconds > 0 && warmUpSeconds >= 0, "--seconds, --warm-up", "must be times");
+        Program.check(spec, pace.rate >= 0, "--rate", "must be positive");
+        Program.check(spec, pace.inFlight >= 0, "--inflight", "must be positive");
+        Program.check(spec, connections >= 0, "--connections", "must be positive");
+        Program.check(spec, payloadBytes >= 0, "--payload", "must not be negative");
+        Program.check(spec, seconds > 0 && warmUpSeconds >= 0, "--seconds, --warm-up", "must be a number of seconds");
         final boolean isOpen = pace.rate > 0;
         final int inFlight = isOpen ? 0 : pace.inFlight == 0 ? 1024 : pace.inFlight;
         final int pipes = connections > 0 ? connections : isOpen || inFlight <= CONNECTIONS ? 1 : CONNECTIONS;
@@ -148,7 +148,7 @@ final class LoadMain implements Callable<Integer> {
         }
         final InetSocketAddress leader = NodeQuery.findLeader(members, access);
         if (leader == null) {
-            throw new IOException("none of " + members + " leads");
+            throw new IOException("none of " + members + " is the leader");
         }
         try (ClosedLoop load = new ClosedLoop(leader, access, pipes, inFlight, Append.of(payloadBytes))) {
             return load.run(warmUpNs, measureNs);

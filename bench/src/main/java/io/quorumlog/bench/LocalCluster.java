@@ -1,23 +1,21 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.processes.FileTree;
+import io.quorumlog.processes.FreePorts;
+import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.agrona.IoUtil;
 
 /**
  * A cluster of real processes on this machine, started by {@code scripts/node} on free ports, ids 1 to n. Its data is
@@ -31,20 +29,13 @@ final class LocalCluster implements AutoCloseable {
     private static final int PATIENCE_S = 60;
     private static final int PAUSE_MS = 20;
     private static final int LOG_LINES = 20;
-    /**
-     * Lowest port for nodes. All are below those that the system gives to outgoing connections: such a connection could
-     * take the port of a node that is down.
-     */
-    private static final int FIRST_PORT = 10_000;
-
-    private static final int LAST_PORT = 32_000;
 
     private final Path clone;
     private final Path directory;
     private final ProcessGuard guard;
     private final List<String> settings;
     private final List<InetSocketAddress> addresses = new ArrayList<>();
-    private final Map<Integer, Process> processes = new TreeMap<>();
+    private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final StringBuilder members = new StringBuilder();
 
     private LocalCluster(final Path clone, final int size, final List<String> settings) throws IOException {
@@ -52,11 +43,11 @@ final class LocalCluster implements AutoCloseable {
         this.settings = settings;
         directory = newDirectory("cluster");
         guard = new ProcessGuard(directory);
-        final List<Integer> ports = freePorts(2 * size);
+        final int firstPort = FreePorts.nextRun(2 * size);
         for (int id = 1; id <= size; id++) {
-            final int clientPort = ports.get(id - 1);
+            final int clientPort = firstPort + id - 1;
             addresses.add(new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort));
-            members.append(id > 1 ? "," : "").append(id).append("=127.0.0.1:").append(ports.get(size + id - 1));
+            members.append(id > 1 ? "," : "").append(id).append("=127.0.0.1:").append(firstPort + size + id - 1);
             members.append(':').append(clientPort);
         }
     }
@@ -90,6 +81,16 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the flags for TLS between members, with the files that {@code scripts/certificates} put in a directory. */
+    static List<String> peerTls(final String certificates) {
+        return List.of(
+                "--tls-cert=" + certificates + "/localhost.crt",
+                "--tls-key=" + certificates + "/localhost.key",
+                "--tls-ca=" + certificates + "/ca.crt",
+                "--tls-peers=only",
+                "--anonymous=any");
+    }
+
     /** Where benchmarks write. */
     private static Path directory() {
         return Path.of(System.getProperty(
@@ -105,25 +106,6 @@ final class LocalCluster implements AutoCloseable {
     /** The clone that this program is of. */
     static Path root() {
         return Path.of(System.getProperty("quorumlog.root", ""));
-    }
-
-    /** Different ports on which nobody listens. */
-    static List<Integer> freePorts(final int count) throws IOException {
-        final Set<Integer> ports = new LinkedHashSet<>();
-        for (int tries = 0; ports.size() < count; tries++) {
-            if (tries == 1_000 * count) {
-                throw new IOException("not " + count + " free ports between " + FIRST_PORT + " and " + LAST_PORT);
-            }
-            final int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.setReuseAddress(true);
-                socket.bind(new InetSocketAddress(port));
-                ports.add(port);
-            } catch (final IOException taken) {
-                // the next one
-            }
-        }
-        return List.copyOf(ports);
     }
 
     // Members.
@@ -159,6 +141,11 @@ final class LocalCluster implements AutoCloseable {
             return found != null && areAllUpToDate(NodeQuery.status(found), leader[0]);
         });
         return leader[0];
+    }
+
+    /** Waits until a member answers STATUS. */
+    void awaitAnswer(final int id) {
+        await("an answer from node " + id, () -> !NodeQuery.status(address(id)).isEmpty());
     }
 
     private boolean areAllUpToDate(final Map<String, String> status, final int leader) {
@@ -206,43 +193,36 @@ final class LocalCluster implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(id).toFile()))
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
-        processes.put(id, builder.start());
-        guard.watch(processes.values());
+        processes.put(id, NodeProcess.start(logFile(id), builder));
+        guard.watch(processes.values().stream()
+                .filter(NodeProcess::isAlive)
+                .map(node -> ProcessHandle.of(node.pid()))
+                .flatMap(Optional::stream)
+                .toList());
     }
 
     ProcessHandle process(final int id) {
-        return processes.get(id).toHandle();
+        return ProcessHandle.of(processes.get(id).pid()).orElseThrow();
     }
 
     /** SIGKILL; does not wait. */
     void kill(final int id) {
-        processes.get(id).destroyForcibly();
+        process(id).destroyForcibly();
     }
 
     /** SIGTERM; does not wait. */
     void terminate(final int id) {
-        processes.get(id).destroy();
+        process(id).destroy();
     }
 
     /** SIGSTOP. */
     void pause(final int id) {
-        signal("STOP", id);
+        processes.get(id).signal("STOP");
     }
 
     /** SIGCONT. */
     void resume(final int id) {
-        signal("CONT", id);
-    }
-
-    private void signal(final String name, final int id) {
-        final String pid = Long.toString(processes.get(id).pid());
-        try {
-            new ProcessBuilder("kill", "-s", name, pid).inheritIO().start().waitFor();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        processes.get(id).signal("CONT");
     }
 
     /**
@@ -250,26 +230,15 @@ final class LocalCluster implements AutoCloseable {
      * start.
      */
     void restart(final int id) throws IOException {
-        awaitEnd(id);
+        processes.get(id).awaitExit();
         start(id);
     }
 
     /** Kills a member and deletes its data. */
     void wipe(final int id) throws IOException {
         kill(id);
-        awaitEnd(id);
-        IoUtil.delete(dataDirectory(id).toFile(), false);
-    }
-
-    private void awaitEnd(final int id) {
-        try {
-            if (!processes.get(id).waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("node " + id + " does not end\n" + logTail(id));
-            }
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        processes.get(id).awaitExit();
+        FileTree.delete(dataDirectory(id));
     }
 
     private Path dataDirectory(final int id) {
@@ -282,20 +251,9 @@ final class LocalCluster implements AutoCloseable {
 
     private String logTails() {
         final StringBuilder tails = new StringBuilder();
-        processes.keySet().forEach(id -> tails.append(logTail(id)));
+        processes.forEach((id, node) ->
+                tails.append("---- last output of node " + id + "\n" + node.outputTail(LOG_LINES) + "\n"));
         return tails.toString();
-    }
-
-    private String logTail(final int id) {
-        try {
-            final List<String> lines = Files.readString(logFile(id), StandardCharsets.ISO_8859_1)
-                    .lines()
-                    .toList();
-            return "---- last output of node " + id + "\n"
-                    + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())) + "\n";
-        } catch (final IOException e) {
-            return "---- no output of node " + id + ": " + e.getMessage() + "\n";
-        }
     }
 
     /** Ends all members, paused ones too, and deletes what they wrote. */

@@ -38,9 +38,9 @@ final class ProcessGuard implements AutoCloseable {
     }
 
     /** Says which processes there are now. */
-    void watch(final Collection<Process> processes) {
+    void watch(final Collection<ProcessHandle> processes) {
         final String line = processes.stream()
-                        .filter(Process::isAlive)
+                        .filter(ProcessHandle::isAlive)
                         .map(process -> Long.toString(process.pid()))
                         .collect(Collectors.joining(" "))
                 + "\n";

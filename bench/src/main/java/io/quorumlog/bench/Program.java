@@ -20,8 +20,7 @@ final class Program {
     static int run(final String name, final Callable<Integer> command, final String... arguments) {
         final CommandLine commandLine = new CommandLine(command);
         commandLine.setParameterExceptionHandler((e, given) -> {
-            System.err.println(
-                    "bench: " + name + ": " + e.getMessage() + "; scripts/bench " + name + " --help says more");
+            System.err.println("bench: " + name + ": " + e.getMessage() + "; see scripts/bench " + name + " --help");
             return WRONG_ARGUMENTS;
         });
         commandLine.setExecutionExceptionHandler((e, line, parsed) -> {

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,8 +27,7 @@ final class RedisContender implements Contender {
     /** @throws IOException if the program can't be started */
     RedisContender(final String program) throws IOException {
         this.program = program;
-        address = new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), LocalCluster.freePorts(1).get(0));
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         final Path directory = LocalCluster.newDirectory("redis");
         output = directory.resolve("output");
         guard = new ProcessGuard(directory);
@@ -49,7 +49,7 @@ final class RedisContender implements Contender {
             guard.close();
             throw e;
         }
-        guard.watch(List.of(process));
+        guard.watch(List.of(process.toHandle()));
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** What connections that ask for nothing cost the process that holds them. */
 final class RestingClients {
     static final String NAME = "rest";
-    static final String TITLE = "5,000 connections at rest";
+    static final String TITLE = "5,000 idle connections";
 
     private static final int CONNECTIONS = 5000;
 
@@ -31,14 +31,14 @@ final class RestingClients {
         }
     }
 
-    private static long busyNs(final ProcessHandle process) throws IOException {
+    static long busyNs(final ProcessHandle process) throws IOException {
         return process.info()
                 .totalCpuDuration()
                 .orElseThrow(() -> new IOException("this system does not tell another process's processor time"))
                 .toNanos();
     }
 
-    private static long residentKib(final ProcessHandle process) throws IOException {
+    static long residentKib(final ProcessHandle process) throws IOException {
         final Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", Long.toString(process.pid())).start();
         try (InputStream output = ps.getInputStream()) {
             return Long.parseLong(new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip());

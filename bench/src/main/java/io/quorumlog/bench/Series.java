@@ -39,7 +39,7 @@ final class Series {
                 ratios[ratios.length - 1]);
     }
 
-    private double median(final ToDoubleFunction<LoadResult> figure) {
+    double median(final ToDoubleFunction<LoadResult> figure) {
         return median(rounds.stream().mapToDouble(figure));
     }
 

@@ -48,7 +48,8 @@ final class BenchIT {
         final Outcome help = run("help");
 
         assertEquals(0, help.status, help.output);
-        for (final String command : List.of("commit", "election", "read", "micro", "load", "catch-up", "clients")) {
+        for (final String command :
+                List.of("commit", "election", "read", "micro", "load", "catch-up", "clients", "report")) {
             assertTrue(help.output.contains("scripts/bench " + command), help.output);
         }
         assertEquals(help, run());
@@ -64,6 +65,7 @@ final class BenchIT {
                 "load --inflight 9",
                 "load --servers nowhere",
                 "clients --rows 7",
+                "report --rounds 0",
                 "catch-up --log-mb 0",
                 "catch-up --rounds x"
             })
@@ -179,8 +181,19 @@ final class BenchIT {
 
         assertEquals(0, outcome.status, outcome.output);
         assertTrue(
-                outcome.output.matches("(?s).*50 clients.*bare fdatasync .* by this: rate \\d.* without tails: \\d.*"),
+                outcome.output.matches(
+                        "(?s).*50 clients.*bare fdatasync .* relative to this: rate \\d.* no tails: \\d.*"),
                 outcome.output);
+        assertEquals(List.of(), left(), outcome.output);
+    }
+
+    @Test
+    @Tag("faults")
+    void theReportPrintsAMarkdownTable() {
+        final Outcome outcome = run("report", "--rounds=1", "--seconds=0.2", "--sections=reads");
+
+        assertEquals(0, outcome.status, outcome.output);
+        assertTrue(outcome.output.matches("(?s).*\\| `TAIL` \\| [1-9][\\d,]+ \\(.*"), outcome.output);
         assertEquals(List.of(), left(), outcome.output);
     }
 
@@ -196,7 +209,8 @@ final class BenchIT {
 
         assertEquals(0, outcome.status, outcome.output);
         assertTrue(
-                outcome.output.matches("(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* by this: p50 \\d.*"),
+                outcome.output.matches(
+                        "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
                 outcome.output);
         assertEquals(List.of(), left(), outcome.output);
     }

@@ -1,0 +1,239 @@
+package io.quorumlog.bench;
+
+import io.quorumlog.processes.FileTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Measures and prints the tables of {@link ReportMain}. Each result is the median of the rounds. */
+final class ReportTables {
+    private static final int MEMBERS = 3;
+    private static final int READ_ENTRIES = 1_000_000;
+    private static final double NS_PER_MS = 1e6;
+
+    private final int rounds;
+    private final long roundNs;
+
+    private interface Measurement {
+        double run() throws IOException;
+    }
+
+    private interface Failure {
+        void inject() throws IOException;
+    }
+
+    ReportTables(final int rounds, final long roundNs) {
+        this.rounds = rounds;
+        this.roundNs = roundNs;
+    }
+
+    /** @param redisProgram if it cannot be started, the comparison stays empty */
+    void appends(final String redisProgram) throws IOException {
+        final List<Contender> servers = new ArrayList<>(List.of(cluster("quorumlog")));
+        try {
+            try {
+                servers.add(new RedisContender(redisProgram));
+            } catch (final IOException e) {
+                System.err.println("bench: report: without Redis: " + e.getMessage());
+            }
+            warmUp(servers);
+            header("Load", "Appends/s", "p50 ms", "p99 ms", "Throughput / Redis", "p50 / Redis");
+            for (final ClientLoad load :
+                    ClientLoad.GROUPS.stream().flatMap(List::stream).toList()) {
+                final List<Series> results = alternate(load, servers);
+                final Series own = results.get(0);
+                final boolean hasRedis = results.size() > 1;
+                row(
+                        load.title(),
+                        String.format(Locale.ROOT, "%,.0f", own.median(Series.RATE)),
+                        String.format(Locale.ROOT, "%.2f", own.median(Series.P50)),
+                        String.format(Locale.ROOT, "%.2f", own.median(Series.P99)),
+                        hasRedis && !load.hasFixedRate() ? own.ratioTo(results.get(1), Series.RATE) : "",
+                        hasRedis ? own.ratioTo(results.get(1), Series.P50) : "");
+            }
+        } finally {
+            servers.forEach(Contender::close);
+        }
+    }
+
+    void settings() throws IOException, InterruptedException {
+        final Path certificates = LocalCluster.newDirectory("certificates");
+        final List<Contender> servers = new ArrayList<>();
+        try {
+            createCertificates(certificates);
+            servers.add(cluster("default"));
+            servers.add(cluster("`durability=page-cache`", "--durability=page-cache"));
+            servers.add(cluster(
+                    "`tls-peers=only`",
+                    LocalCluster.peerTls(certificates.toString()).toArray(String[]::new)));
+            warmUp(servers);
+            final List<Series> saturated = alternate(ClientLoad.PIPELINES, servers);
+            final List<Series> single = alternate(ClientLoad.ONE, servers);
+            header("Setting", "Throughput / default, 1,024 in flight", "p50 / default, 1 in flight");
+            for (int i = 1; i < servers.size(); i++) {
+                row(
+                        servers.get(i).name(),
+                        saturated.get(i).ratioTo(saturated.get(0), Series.RATE),
+                        single.get(i).ratioTo(single.get(0), Series.P50));
+            }
+        } finally {
+            servers.forEach(Contender::close);
+            FileTree.delete(certificates);
+        }
+    }
+
+    private static void createCertificates(final Path directory) throws IOException, InterruptedException {
+        final String script = LocalCluster.root()
+                .resolve("scripts/certificates")
+                .toAbsolutePath()
+                .toString();
+        final Process process = new ProcessBuilder(script, "--dir", directory.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        if (process.waitFor() != 0) {
+            throw new IOException("scripts/certificates failed; run it to see why");
+        }
+    }
+
+    void reads() throws IOException {
+        header("Command", "Entries/s on one connection");
+        for (final String command : List.of("TAIL", "READ")) {
+            final ReadBenchmark benchmark = new ReadBenchmark();
+            benchmark.command = command;
+            benchmark.member = "leader";
+            benchmark.payloadBytes = Contender.PAYLOAD_BYTES;
+            benchmark.entries = (int) Math.max(10_000, READ_ENTRIES * roundNs / TimeUnit.SECONDS.toNanos(1));
+            benchmark.start();
+            try {
+                row("`" + command + "`", repeat(() -> entriesPerSecond(benchmark)));
+            } finally {
+                benchmark.stop();
+            }
+        }
+    }
+
+    private double entriesPerSecond(final ReadBenchmark benchmark) throws IOException {
+        final int batch = 1_000;
+        final long startNs = System.nanoTime();
+        long entries = 0;
+        while (System.nanoTime() - startNs < roundNs) {
+            for (int i = 0; i < batch; i++) {
+                benchmark.entry();
+            }
+            entries += batch;
+        }
+        return entries * 1e9 / (System.nanoTime() - startNs);
+    }
+
+    void failover() throws IOException {
+        header("What happens to the leader", "ms until the next append is acknowledged");
+        final ElectionBenchmark benchmark = new ElectionBenchmark();
+        benchmark.durability = "fsync";
+        benchmark.electionTimeoutMs = 300;
+        benchmark.certificates = "";
+        benchmark.start();
+        try {
+            row("Its process is killed (`kill -9`)", failover(benchmark, benchmark::kill));
+            row("It goes silent, like a dead machine (`SIGSTOP`)", failover(benchmark, benchmark::silence));
+            row("It shuts down (`SIGTERM`)", failover(benchmark, benchmark::stop));
+            row("It transfers leadership (`TRANSFER`)", failover(benchmark, benchmark::transfer));
+        } finally {
+            benchmark.end();
+        }
+    }
+
+    private String failover(final ElectionBenchmark benchmark, final Failure failure) throws IOException {
+        return repeat(() -> {
+            benchmark.prepare();
+            final long startNs = System.nanoTime();
+            failure.inject();
+            final long elapsedNs = System.nanoTime() - startNs;
+            benchmark.repair();
+            return elapsedNs / NS_PER_MS;
+        });
+    }
+
+    void resources() throws IOException, InterruptedException {
+        header("Resource", "Result");
+        try (ClusterContender server = cluster("quorumlog")) {
+            warmUp(List.of(server));
+            ClientLoad.PIPELINES.run(server.prepare(), rounds * roundNs);
+            final Contender.Target leader = server.prepare();
+            final Map<String, String> status = NodeQuery.status(leader.address());
+            final long bytes = Long.parseLong(status.get("log_bytes"));
+            final long entries = Long.parseLong(status.get("last_index"));
+            row("Disk space per entry", bytes / entries + " bytes");
+            row(
+                    "Leader's resident memory after saturation",
+                    RestingClients.residentKib(leader.process()) / 1024 + " MiB");
+            row("Leader's cost of " + RestingClients.TITLE, RestingClients.run(leader, 2 * rounds * roundNs));
+            row(
+                    String.format(Locale.ROOT, "Restart of a killed follower with %,d entries", entries),
+                    repeat(() -> restartMs(server.cluster())) + " ms");
+        }
+    }
+
+    private static double restartMs(final LocalCluster cluster) throws IOException {
+        final int follower = cluster.next(cluster.awaitLeader());
+        cluster.kill(follower);
+        final long startNs = System.nanoTime();
+        cluster.restart(follower);
+        cluster.awaitAnswer(follower);
+        return (System.nanoTime() - startNs) / NS_PER_MS;
+    }
+
+    private static ClusterContender cluster(final String name, final String... settings) {
+        return new ClusterContender(name, LocalCluster.launch(MEMBERS, settings));
+    }
+
+    private void warmUp(final List<Contender> servers) throws IOException {
+        for (final Contender server : servers) {
+            ClientLoad.WARM_UP.run(server.prepare(), 2 * rounds * roundNs);
+        }
+    }
+
+    /** Returns one series per server. The servers alternate, because a machine's speed changes within minutes. */
+    private List<Series> alternate(final ClientLoad load, final List<Contender> servers) throws IOException {
+        final List<Series> results = new ArrayList<>();
+        for (final Contender server : servers) {
+            load.run(server.prepare(), rounds * roundNs / 2);
+            results.add(new Series());
+        }
+        for (int round = 0; round < rounds; round++) {
+            for (int i = 0; i < servers.size(); i++) {
+                final int next = (round + i) % servers.size();
+                results.get(next).add(load.run(servers.get(next).prepare(), roundNs));
+            }
+        }
+        return results;
+    }
+
+    /** Discards one warm-up round, and returns the median and the range of the others. */
+    private String repeat(final Measurement measurement) throws IOException {
+        measurement.run();
+        final double[] values = new double[rounds];
+        for (int round = 0; round < rounds; round++) {
+            values[round] = measurement.run();
+        }
+        Arrays.sort(values);
+        final double median = (values[(rounds - 1) / 2] + values[rounds / 2]) / 2;
+        return String.format(Locale.ROOT, "%,.0f (%,.0f to %,.0f)", median, values[0], values[rounds - 1]);
+    }
+
+    private static void header(final String... titles) {
+        System.out.println();
+        row(titles);
+        row(Collections.nCopies(titles.length, "---").toArray(String[]::new));
+    }
+
+    private static void row(final String... cells) {
+        System.out.println("| " + String.join(" | ", cells) + " |");
+    }
+}
