@@ -188,7 +188,8 @@ final class LeaderFinder {
             connection.greet(deadlineNs);
             String clusterId = connection.clusterId();
             if (!cluster.includes(address, clusterId)) {
-                throw new IOException("belongs to another cluster, with ID " + clusterId + " instead of " + cluster.id());
+                throw new IOException(
+                        "belongs to another cluster, with ID " + clusterId + " instead of " + cluster.id());
             }
             learnMembers(connection.status());
             return connection;

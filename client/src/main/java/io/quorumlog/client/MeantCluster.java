@@ -48,7 +48,12 @@ final class MeantCluster {
         if (!id.equals(clusterId)
                 && named.size() == given.size()
                 && Set.of(clusterId).containsAll(named.values())) {
-            LOG.log(Level.WARNING, "the cluster was re-created: {0} has cluster ID {1} instead of {2}", address, clusterId, id);
+            LOG.log(
+                    Level.WARNING,
+                    "the cluster was re-created: {0} has cluster ID {1} instead of {2}",
+                    address,
+                    clusterId,
+                    id);
             id = clusterId;
             isReplaced = true;
         }

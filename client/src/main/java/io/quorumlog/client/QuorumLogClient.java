@@ -287,8 +287,8 @@ public final class QuorumLogClient implements AutoCloseable {
             case "APPEND", "APPENDIF" -> throw new IllegalArgumentException(word + ": use append or appendIf");
             case "TAIL" -> throw new IllegalArgumentException("TAIL: use tail");
             case "AUTH", "HELLO", "MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH", "SUBSCRIBE", "PSUBSCRIBE" -> {
-                return new Reply.Failure(
-                        "ERR " + word + " applies to a single connection, but this client uses several: nothing was sent");
+                return new Reply.Failure("ERR " + word
+                        + " applies to a single connection, but this client uses several: nothing was sent");
             }
             default -> {
                 return calls().any(Requests.of(arguments));
@@ -344,7 +344,8 @@ public final class QuorumLogClient implements AutoCloseable {
 
     private static byte[] checkedPayload(byte[] payload) {
         if (payload.length > MAX_PAYLOAD_BYTES) {
-            throw new TooBigException("the payload of " + payload.length + " bytes exceeds the maximum of " + MAX_PAYLOAD_BYTES);
+            throw new TooBigException(
+                    "the payload of " + payload.length + " bytes exceeds the maximum of " + MAX_PAYLOAD_BYTES);
         }
         return payload;
     }
@@ -379,7 +380,8 @@ public final class QuorumLogClient implements AutoCloseable {
 
     private void checkMayBlock() {
         if (pipeline.isOwnThread()) {
-            throw new IllegalStateException("blocking calls are not allowed on the client's I/O thread: they would delay all appends");
+            throw new IllegalStateException(
+                    "blocking calls are not allowed on the client's I/O thread: they would delay all appends");
         }
     }
 
@@ -533,7 +535,8 @@ public final class QuorumLogClient implements AutoCloseable {
                 return access;
             }
             if (tlsCert == null != (tlsKey == null)) {
-                throw new IllegalArgumentException("tlsCertificate needs both a certificate and a key, but one is null");
+                throw new IllegalArgumentException(
+                        "tlsCertificate needs both a certificate and a key, but one is null");
             }
             try {
                 return access.withTls(new TlsFiles(tlsCert, tlsKey, tlsCa));

@@ -159,7 +159,7 @@ final class Replies {
     }
 
     private static ServerErrorException unexpected(String expected, Reply reply) {
-        return new ServerErrorException(
-                "unexpected reply from a node: expected " + expected + ", got " + reply.getClass().getSimpleName());
+        return new ServerErrorException("unexpected reply from a node: expected " + expected + ", got "
+                + reply.getClass().getSimpleName());
     }
 }

@@ -131,6 +131,8 @@ public final class AuthState {
         if (permission == Permission.NONE) {
             return WRONG_PASSWORD;
         }
-        return name.equalsIgnoreCase(DEFAULT_USER) ? null : "WRONGPASS the only user is 'default', which needs no password";
+        return name.equalsIgnoreCase(DEFAULT_USER)
+                ? null
+                : "WRONGPASS the only user is 'default', which needs no password";
     }
 }

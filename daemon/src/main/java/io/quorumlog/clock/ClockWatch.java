@@ -31,7 +31,7 @@ public final class ClockWatch {
     }
 
     /** Looks once a turn, between the replica's timers and what it sends. */
-    public void onTurn(final long nowNs) {
+    public void onIteration(final long nowNs) {
         if (clock.isPending()) {
             return;
         }

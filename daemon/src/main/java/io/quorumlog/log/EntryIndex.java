@@ -56,7 +56,7 @@ public final class EntryIndex {
     }
 
     /** Resets this index to no files, with the log starting after {@code baseIndex}. */
-    void beginBehind(final long baseIndex) {
+    void resetAfter(final long baseIndex) {
         files = 0;
         newest.clear();
         kept.clear();
@@ -103,7 +103,7 @@ public final class EntryIndex {
      */
     void appendIndexed(final long firstIndex, final long fileLastIndex, final long indexPosition) {
         if (firstIndex <= lastIndex) {
-            supersedeFrom(firstIndex);
+            truncateFrom(firstIndex);
         }
         lastIndex = fileLastIndex;
         indexWritten(indexPosition);
@@ -118,7 +118,7 @@ public final class EntryIndex {
     void append(final long index, final long position) {
         final boolean truncates = index <= lastIndex;
         if (truncates) {
-            supersedeFrom(index);
+            truncateFrom(index);
         }
         final long offset = RecordStream.offset(position);
         if (truncates || newest.size() == 0 || offset - newest.offset(newest.size() - 1) >= SLOT_SPACING_BYTES) {
@@ -127,7 +127,7 @@ public final class EntryIndex {
         lastIndex = index;
     }
 
-    private void supersedeFrom(final long index) {
+    private void truncateFrom(final long index) {
         generation++;
         newest.removeFrom(index);
         for (int i = files - 1; i >= 0 && firstIndexes[i] > index; i--) {

@@ -43,7 +43,7 @@ public final class FileBoundary {
     }
 
     /** Called when the log is truncated from the given index on. */
-    void supersededFrom(final long from) {
+    void onTruncated(final long from) {
         if (from <= index) {
             stage = Stage.NEVER;
         }

@@ -93,14 +93,15 @@ public final class LogReader {
      * @return the length of the record
      * @throws DamagedLogException if the record is damaged
      */
-    public int copyBegin(final MutableDirectBuffer target, final int offset) {
+    public int copySnapshot(final MutableDirectBuffer target, final int offset) {
         final int file = entries.oldestFile();
         final long position = RecordStream.position(file, state.files().stateOffset(file));
         stream.wrap(position, record);
         final int length = record.capacity();
         record.getBytes(0, target, offset, length);
         if (!view.wrap(target, offset, length).isIntact(crc) || view.kind() != RecordKind.FILE_STATE) {
-            throw EntryIndex.damaged(stream, position, state.baseIndex() + 1, "the snapshot that precedes it is damaged");
+            throw EntryIndex.damaged(
+                    stream, position, state.baseIndex() + 1, "the snapshot that precedes it is damaged");
         }
         return length;
     }

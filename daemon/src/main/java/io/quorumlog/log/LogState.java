@@ -50,7 +50,7 @@ public final class LogState {
             final DirectBuffer payload,
             final int payloadOffset,
             final int payloadLength) {
-        supersedeFrom(index);
+        truncateFrom(index);
         entries.append(index, position);
         terms.append(index, entryTerm);
         lastTimestampMs = timestampMs;
@@ -62,12 +62,12 @@ public final class LogState {
         }
     }
 
-    private void supersedeFrom(final long index) {
+    private void truncateFrom(final long index) {
         if (index <= terms.lastIndex()) {
             terms.truncateAfter(index - 1);
             nonClients.removeFrom(index);
             machine.truncateFrom(index);
-            boundary.supersededFrom(index);
+            boundary.onTruncated(index);
         }
     }
 
@@ -77,7 +77,7 @@ public final class LogState {
      * identity from {@link #restoreCluster}.
      */
     public void closedFile(final FileIndexRecord index, final long indexPosition) {
-        supersedeFrom(index.firstIndex());
+        truncateFrom(index.firstIndex());
         entries.appendIndexed(index.firstIndex(), index.lastIndex(), indexPosition);
         for (int i = 0; i < index.runCount(); i++) {
             terms.append(index.runFirstIndex(i), index.runLastIndex(i), index.runTerm(i));
@@ -88,7 +88,7 @@ public final class LogState {
     }
 
     /** Sets the cluster identity when the bootstrap entry is committed but was not read. */
-    public void founded(final ClusterIdentity identity) {
+    public void restoreCluster(final ClusterIdentity identity) {
         machine.cluster().restore(identity);
     }
 
@@ -118,10 +118,10 @@ public final class LogState {
      * Resets the state to that of a log that starts after the given entry. Keeps only the hard state, and the cluster
      * identity if it is committed.
      */
-    public void beginBehind(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
+    public void resetAfter(final long baseIndex, final long baseTerm, final long baseTimestampMs) {
         machine.truncateFrom(commitIndex + 1);
-        entries.beginBehind(baseIndex);
-        terms.beginBehind(baseIndex, baseTerm);
+        entries.resetAfter(baseIndex);
+        terms.resetAfter(baseIndex, baseTerm);
         nonClients.removeFrom(0);
 
         files.clear();

@@ -43,7 +43,7 @@ final class RecordWriter {
     private final FlushEvidence evidence;
 
     private final Crc32c crc = new Crc32c();
-    private final UnsafeBuffer ownRecord = new UnsafeBuffer(new byte[FileHeaderRecord.MAX_LENGTH]);
+    private final UnsafeBuffer metadataRecord = new UnsafeBuffer(new byte[FileHeaderRecord.MAX_LENGTH]);
     private final ExpandableArrayBuffer fileIndexRecord = new ExpandableArrayBuffer();
 
     /** Position of the stream's last record of any kind. */
@@ -190,13 +190,19 @@ final class RecordWriter {
     private void appendHardState() {
         final long flushedBefore = evidence.flushedBefore();
         HardStateRecord.encodePayload(
-                ownRecord, 0, state.votedFor(), state.isBlank(), state.hasLostEntries(), state.isCopy(), flushedBefore);
-        appendOwn(
+                metadataRecord,
+                0,
+                state.votedFor(),
+                state.isBlank(),
+                state.hasLostEntries(),
+                state.isCopy(),
+                flushedBefore);
+        appendMetadata(
                 RecordKind.HARD_STATE,
                 state.commitIndex(),
                 state.term(),
                 0,
-                ownRecord,
+                metadataRecord,
                 HardStateRecord.LENGTH - LogRecord.HEADER_LENGTH);
         stream.noteHardState(lastPosition);
         onEvidenceWritten(flushedBefore);
@@ -249,11 +255,11 @@ final class RecordWriter {
      * Resets the log to a leader's snapshot: starts a new first file after the snapshot's last entry, then writes the
      * {@code FILE_STATE} and a hard state.
      */
-    void beginAnew(final FileStateRecord record) {
+    void installSnapshot(final FileStateRecord record) {
         Invariant.check(record.isWellFormed(), "cannot reset the log to a malformed snapshot");
         endFile();
         stream.roll();
-        state.beginBehind(record.index(), record.term(), record.timestampMs());
+        state.resetAfter(record.index(), record.term(), record.timestampMs());
         state.level().raiseTo(record.level());
         writeFileHeader(true);
         final DirectBuffer bytes = record.buffer();
@@ -333,7 +339,7 @@ final class RecordWriter {
                     entries.newestSlots(),
                     state.terms(),
                     state.nonClients());
-            appendOwn(
+            appendMetadata(
                     RecordKind.FILE_INDEX,
                     state.lastIndex(),
                     state.lastTerm(),
@@ -348,7 +354,7 @@ final class RecordWriter {
         final long flushedBefore = evidence.flushedBefore();
         final long prevPosition = lastPosition;
         final int length = FileHeaderRecord.encodePayload(
-                ownRecord,
+                metadataRecord,
                 0,
                 stream.currentFile(),
                 identity,
@@ -363,12 +369,12 @@ final class RecordWriter {
                 prevPosition,
                 resetsLog,
                 resetsLog || entries.isEmpty() ? 0 : state.files().stateOffset(entries.newestFile()));
-        appendOwn(
+        appendMetadata(
                 RecordKind.FILE_HEADER,
                 state.lastIndex(),
                 state.lastTerm(),
                 state.lastTimestampMs(),
-                ownRecord,
+                metadataRecord,
                 length - LogRecord.HEADER_LENGTH);
         state.beginFile(stream.currentFile(), (int) state.level().value(), RecordStream.offset(prevPosition));
         closed = false;
@@ -379,7 +385,7 @@ final class RecordWriter {
     }
 
     /** Appends a metadata record whose payload is in {@code whole}, after the space left for the header. */
-    private void appendOwn(
+    private void appendMetadata(
             final byte kind,
             final long index,
             final long term,
@@ -397,12 +403,12 @@ final class RecordWriter {
             final DirectBuffer payload,
             final int offset,
             final int length) {
-        final DirectBuffer source = length == 0 ? ownRecord : payload;
+        final DirectBuffer source = length == 0 ? metadataRecord : payload;
         final byte version = kind == RecordKind.CLUSTER
                 ? ClusterIdentity.recordVersion(source, offset, length)
                 : RecordKind.version(kind);
-        LogRecord.encodeHeader(ownRecord, 0, kind, version, index, term, timestampMs, source, offset, length, crc);
-        final long position = stream.append(ownRecord, 0, LogRecord.HEADER_LENGTH, source, offset, length);
+        LogRecord.encodeHeader(metadataRecord, 0, kind, version, index, term, timestampMs, source, offset, length, crc);
+        final long position = stream.append(metadataRecord, 0, LogRecord.HEADER_LENGTH, source, offset, length);
         onAppended(position, LogRecord.HEADER_LENGTH + length);
         return position;
     }

@@ -25,7 +25,7 @@ public final class RecoveredLog {
     private final long cutOffset;
     private final int[] filesToDelete;
     private final long flushedBefore;
-    private final boolean areIndexesRight;
+    private final boolean areIndexesValid;
     private final RecoveryReport report;
 
     public RecoveredLog(
@@ -51,7 +51,7 @@ public final class RecoveredLog {
         this.cutOffset = cutOffset;
         this.filesToDelete = filesToDelete;
         this.flushedBefore = flushedBefore;
-        this.areIndexesRight = areIndexesRight;
+        this.areIndexesValid = areIndexesRight;
         this.report = report;
     }
 
@@ -107,8 +107,8 @@ public final class RecoveredLog {
     }
 
     /** Whether every file index that was read matches its file's entries, so that a later startup may trust it. */
-    public boolean areIndexesRight() {
-        return areIndexesRight;
+    public boolean areIndexesValid() {
+        return areIndexesValid;
     }
 
     public RecoveryReport report() {

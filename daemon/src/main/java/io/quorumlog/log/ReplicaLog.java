@@ -223,13 +223,13 @@ public final class ReplicaLog implements RaftLog {
      * @param record a complete, well-formed {@link FileStateRecord}
      */
     @Override
-    public void beginAt(final LogRecord record) {
+    public void installSnapshot(final LogRecord record) {
         Invariant.check(
                 record.index() > state.commitIndex(),
                 "a snapshot does not exceed the commit index (base, commit)",
                 record.index(),
                 state.commitIndex());
-        writer.beginAnew(new FileStateRecord().wrap(record.buffer()));
+        writer.installSnapshot(new FileStateRecord().wrap(record.buffer()));
     }
 
     /**
@@ -246,14 +246,14 @@ public final class ReplicaLog implements RaftLog {
         for (int file = kept + 1;
                 isTrimSafe && file <= files.newest() && state.entries().firstIndex(file) <= first;
                 file++) {
-            if (isBeginSafe(file)) {
+            if (hasDurableSnapshot(file)) {
                 kept = file;
             }
         }
         if (kept > files.oldest()) {
             state.dropBefore(kept);
         }
-        if (files.oldest() > oldestOnDisk && isBeginSafe(files.oldest())) {
+        if (files.oldest() > oldestOnDisk && hasDurableSnapshot(files.oldest())) {
             oldestOnDisk = files.oldest();
             stream.deleteBefore(oldestOnDisk);
             return true;
@@ -286,7 +286,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** Whether space is about to be freed, because a trim entry awaits commit or a file awaits deletion. */
-    public boolean isTrimUnderWay() {
+    public boolean isTrimPending() {
         return nextFirstIndex() > state.trimmedBefore().value() || hasFileToDelete();
     }
 
@@ -307,7 +307,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** Whether an entry is in the oldest file or one of the next three. */
-    public boolean isNearBegin(final long index) {
+    public boolean isNearStart(final long index) {
         final LogFiles files = state.files();
         final int endFile = files.oldest() + NEAR_FILES;
         return index > state.baseIndex()
@@ -318,7 +318,7 @@ public final class ReplicaLog implements RaftLog {
      * Returns the first index of the oldest file such that it and all later files fit in {@code bytes}. The two newest
      * files are always retained.
      */
-    public long beginWithin(final long bytes) {
+    public long firstIndexWithin(final long bytes) {
         final LogFiles files = state.files();
         long left = stream.bytes();
         int file = files.oldest();
@@ -354,7 +354,7 @@ public final class ReplicaLog implements RaftLog {
      *
      * @param isUrgent retain only the newest file if no other file can be the log's first file
      */
-    public long beginThatFrees(final int count, final boolean isUrgent) {
+    public long trimIndexToFree(final int count, final boolean isUrgent) {
         final LogFiles files = state.files();
         final int first = firstUntrimmedFile();
         int begin = first;
@@ -381,7 +381,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** Whether the file's {@code FILE_STATE} is on disk, so that the log can start with this file. */
-    private boolean isBeginSafe(final int file) {
+    private boolean hasDurableSnapshot(final int file) {
         final int offset = state.files().stateOffset(file);
         return offset > 0 && writer.isFlushed(RecordStream.position(file, offset));
     }
@@ -452,7 +452,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** Index of the first uncommitted entry that raises the level, or {@link Long#MAX_VALUE} if there is none. */
-    public long risingIndex() {
+    public long pendingLevelIndex() {
         return state.level().firstUncommittedIndex();
     }
 

@@ -52,11 +52,7 @@ public final class MetricsText {
         metric("loop_stalled_seconds", GAUGE, "How long the event loop has been stalled; 0 if it is responsive.");
         sample(node.loopStalledNs() / NS_PER_SECOND);
         known("disk_free_bytes", "Free space on the log's disk.", node.diskFreeBytes());
-        single(
-                "damaged_files",
-                GAUGE,
-                "Damaged log files found since the node started.",
-                node.damagedFiles());
+        single("damaged_files", GAUGE, "Damaged log files found since the node started.", node.damagedFiles());
         if (node.certificateExpiryMs() != ProcessFigures.UNKNOWN) {
             metric(
                     "tls_certificate_expiry_timestamp_seconds",
@@ -115,22 +111,18 @@ public final class MetricsText {
                 status.members().stream().filter(NodeStatus.Member::connected).count());
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
         single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());
-        single(
-                "leader_changes_total",
-                COUNTER,
-                "Leader changes seen by this node.",
-                replica.leaderChangesTotal());
+        single("leader_changes_total", COUNTER, "Leader changes seen by this node.", replica.leaderChangesTotal());
     }
 
     private void log(final NodeStatus status) {
-        single("first_index", GAUGE, "Index of the log's first entry; all earlier entries are trimmed.", status.firstIndex());
+        single(
+                "first_index",
+                GAUGE,
+                "Index of the log's first entry; all earlier entries are trimmed.",
+                status.firstIndex());
         single("last_index", GAUGE, "Index of the log's last entry.", status.lastIndex());
         single("durable_index", GAUGE, "Highest index that is durable on this node.", status.durableIndex());
-        single(
-                "commit_index",
-                GAUGE,
-                "Highest index that this node knows to be committed.",
-                status.commitIndex());
+        single("commit_index", GAUGE, "Highest index that this node knows to be committed.", status.commitIndex());
         single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
     }

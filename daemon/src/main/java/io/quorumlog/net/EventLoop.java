@@ -62,11 +62,11 @@ public final class EventLoop implements AutoCloseable {
     private final Acceptor peerAcceptor;
     private final Acceptor clientAcceptor;
     /** Detects TLS on client connections and performs the handshakes; null if client TLS is off. */
-    private final TlsHandshaker clientGate;
+    private final TlsHandshaker clientHandshaker;
 
     private final Consumer<SelectionKey> onSelected = this::onSelected;
-    private final Histogram turns = new Histogram();
-    private final StatsRequests questions;
+    private final Histogram iterationTimes = new Histogram();
+    private final StatsRequests statsRequests;
 
     private SelectionHandler[] ready = new SelectionHandler[64];
     private int readyCount;
@@ -98,12 +98,13 @@ public final class EventLoop implements AutoCloseable {
         final NetDescriptors descriptors = NetDescriptors.of(settings.peers().size());
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
-        this.questions = new StatsRequests(nanoClock, this::wakeUp);
+        this.statsRequests = new StatsRequests(nanoClock, this::wakeUp);
         this.isSpinning = settings.spin();
         this.selector = Selector.open();
         this.helpers = new ThreadPoolExecutor(
                 0, MAX_HELPERS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), EventLoop::helperThread);
-        this.links = new PeerLinks(settings, memory, descriptors.strangers(), selector, writes, helpers, this::wakeUp);
+        this.links = new PeerLinks(
+                settings, memory, descriptors.unidentifiedPeers(), selector, writes, helpers, this::wakeUp);
         this.clusterClock = new ClusterClock(
                 settings.nodeId(),
                 settings.peers().stream().mapToInt(NetSettings.Peer::id).toArray(),
@@ -111,33 +112,40 @@ public final class EventLoop implements AutoCloseable {
         final DeadClientDetector deadClientDetector = new DeadClientDetector(
                 new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
         this.clients = new ClientConnections(selector, writes, memory, deadClientDetector, nanoClock);
-        this.clientGate =
+        this.clientHandshaker =
                 settings.tls().clients() == TlsMode.OFF ? null : TlsHandshaker.forClients(settings.tls(), this::wakeUp);
         this.peerAcceptor = new Acceptor(
-                "peer", ports.peers(), selector, links::onAccepted, descriptors.strangers(), () -> null, () -> {});
+                "peer",
+                ports.peers(),
+                selector,
+                links::onAccepted,
+                descriptors.unidentifiedPeers(),
+                () -> null,
+                () -> {});
         this.clientAcceptor = new Acceptor(
                 "client",
                 ports.clients(),
                 selector,
-                clientGate == null ? clients::onAccepted : clientGate::accepted,
-                NetLimits.ACCEPTS_PER_TURN,
-                () -> lackForClient(descriptors),
+                clientHandshaker == null ? clients::onAccepted : clientHandshaker::accepted,
+                NetLimits.ACCEPTS_PER_ITERATION,
+                () -> missingClientResource(descriptors),
                 this::makeRoomForClients);
     }
 
     private void makeRoomForClients() {
-        final int closed = clients.closeStrangers(NetLimits.ACCEPTS_PER_TURN);
-        if (clientGate != null) {
-            clientGate.closeSilent(NetLimits.ACCEPTS_PER_TURN - closed);
+        final int closed = clients.closeUnauthenticated(NetLimits.ACCEPTS_PER_ITERATION);
+        if (clientHandshaker != null) {
+            clientHandshaker.closeSilent(NetLimits.ACCEPTS_PER_ITERATION - closed);
         }
     }
 
-    private String lackForClient(final NetDescriptors descriptors) {
+    private String missingClientResource(final NetDescriptors descriptors) {
         if (clientConnections() >= descriptors.clients()) {
             return "out of file descriptors, except those reserved for peers and files; raise ulimit -n";
         }
         final ClientHeap heap = clients.heap();
-        final boolean hasRoom = clientGate == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientGate.guests());
+        final boolean hasRoom =
+                clientHandshaker == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientHandshaker.pendingCount());
         return hasRoom ? null : "not enough heap for more connections; increase -Xmx";
     }
 
@@ -161,8 +169,8 @@ public final class EventLoop implements AutoCloseable {
         clockWatch = new ClockWatch(clusterClock, target, new ClockLogger(nanoClock));
         links.start(target, clusterClock, nowNs);
         clients.start(target.sessions(), nowNs);
-        if (clientGate != null) {
-            clientGate.start();
+        if (clientHandshaker != null) {
+            clientHandshaker.start();
         }
     }
 
@@ -190,8 +198,8 @@ public final class EventLoop implements AutoCloseable {
     public int doCycle() throws IOException {
         awaitSockets();
         final long nowNs = nanoClock.nanoTime();
-        questions.onTurn(nowNs);
-        moveClocks(nowNs);
+        statsRequests.onIteration(nowNs);
+        advanceClocks(nowNs);
         takeDurable();
         int work = readAll(nowNs);
         final int served = clients.serve();
@@ -204,10 +212,10 @@ public final class EventLoop implements AutoCloseable {
         work += writes.writeAll();
         // A loop that spins or serves readers is awake anyway, and in quiescent mode it would poll every peer
         // connection in every iteration.
-        links.rest(!isSpinning && served == 0 && replica.isQuiescent());
-        turns.record(nanoClock.nanoTime() - nowNs, 1);
-        if (questions.isAsked()) {
-            questions.answer(() -> new Figures(replica.figures(), turns.copy(), clients.heldBack()));
+        links.setQuiescent(!isSpinning && served == 0 && replica.isQuiescent());
+        iterationTimes.record(nanoClock.nanoTime() - nowNs, 1);
+        if (statsRequests.hasRequest()) {
+            statsRequests.answer(() -> new Figures(replica.figures(), iterationTimes.copy(), clients.heldBack()));
         }
         return work + served;
     }
@@ -254,7 +262,7 @@ public final class EventLoop implements AutoCloseable {
         return deadlineNs == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, deadlineNs - nowNs);
     }
 
-    private void moveClocks(final long nowNs) {
+    private void advanceClocks(final long nowNs) {
         clusterClock.time(nowNs, wallClock.time());
         replica.time(nowNs, clusterClock.stampMs());
         links.time(nowNs);
@@ -296,11 +304,13 @@ public final class EventLoop implements AutoCloseable {
             }
         }
         readyCount = 0;
-        links.readAtRest(nowNs);
+        links.readWhileQuiescent(nowNs);
         links.readHeld(nowNs);
-        if (clientGate != null) {
-            for (TlsHandshaker.Passed result = clientGate.next(); result != null; result = clientGate.next()) {
-                clients.onPassed(result);
+        if (clientHandshaker != null) {
+            for (TlsHandshaker.Result result = clientHandshaker.next();
+                    result != null;
+                    result = clientHandshaker.next()) {
+                clients.onTlsResult(result);
             }
         }
         return work;
@@ -309,7 +319,7 @@ public final class EventLoop implements AutoCloseable {
     private void fireTimers(final long nowNs) {
         replica.fireTimers();
         clusterClock.fireTimers();
-        clockWatch.onTurn(nowNs);
+        clockWatch.onIteration(nowNs);
         links.fireTimers();
         clients.fireTimers();
         peerAcceptor.fireTimers(nowNs);
@@ -338,13 +348,13 @@ public final class EventLoop implements AutoCloseable {
      *
      * @return null if the loop did not respond within the timeout, which means that it is stalled
      */
-    public Figures ask(final long timeoutNs) {
-        return questions.ask(timeoutNs, isBlocking);
+    public Figures requestStats(final long timeoutNs) {
+        return statsRequests.request(timeoutNs, isBlocking);
     }
 
     /** Returns how long the loop has been stalled; 0 if no {@link #requestStats} call is unanswered. Thread-safe. */
     public long stalledNs() {
-        return questions.stalledNs();
+        return statsRequests.stalledNs();
     }
 
     /** Returns the executor for blocking background tasks. It rejects tasks once the loop is closed. Thread-safe. */
@@ -382,7 +392,7 @@ public final class EventLoop implements AutoCloseable {
 
     /** Returns the number of connected clients. Loop thread only. */
     public int clientConnections() {
-        return clients.count() + (clientGate == null ? 0 : clientGate.guests());
+        return clients.count() + (clientHandshaker == null ? 0 : clientHandshaker.pendingCount());
     }
 
     /** Refuses new connections from now on, on both ports. */
@@ -397,8 +407,8 @@ public final class EventLoop implements AutoCloseable {
         stopAccepting();
         links.close();
         clients.close();
-        if (clientGate != null) {
-            clientGate.close();
+        if (clientHandshaker != null) {
+            clientHandshaker.close();
         }
         helpers.shutdown();
         try {

@@ -25,10 +25,10 @@ import java.util.function.Function;
  */
 public final class HttpPort implements AutoCloseable {
     /** Maximum number of concurrent connections. {@link NetDescriptors} reserves file descriptors for them. */
-    static final int MOST_CONNECTIONS = 8;
+    static final int MAX_CONNECTIONS = 8;
 
     static final long REQUEST_LINE_NS = TimeUnit.SECONDS.toNanos(2);
-    static final long ALL_NS = TimeUnit.SECONDS.toNanos(5);
+    static final long EXCHANGE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MAX_REQUEST_BYTES = 16 * 1024;
     private static final int BACKLOG = 64;
@@ -119,7 +119,7 @@ public final class HttpPort implements AutoCloseable {
 
     private void begin(final Exchange exchange) {
         synchronized (open) {
-            if (open.size() == MOST_CONNECTIONS) {
+            if (open.size() == MAX_CONNECTIONS) {
                 open.pollFirst().close();
             }
             open.addLast(exchange);
@@ -135,7 +135,7 @@ public final class HttpPort implements AutoCloseable {
     private final class Exchange implements Runnable {
         private final Socket socket;
         private final long beganNs = System.nanoTime();
-        private final long endNs = beganNs + ALL_NS;
+        private final long endNs = beganNs + EXCHANGE_TIMEOUT_NS;
         private final byte[] request = new byte[MAX_REQUEST_BYTES];
         private int length;
 
@@ -191,7 +191,7 @@ public final class HttpPort implements AutoCloseable {
             int checked = 0;
             while (true) {
                 for (; checked < length; checked++) {
-                    if (request[checked] == '\n' && isBehindLineEnd(checked)) {
+                    if (request[checked] == '\n' && followsLineEnd(checked)) {
                         return true;
                     }
                 }
@@ -201,7 +201,7 @@ public final class HttpPort implements AutoCloseable {
             }
         }
 
-        private boolean isBehindLineEnd(final int position) {
+        private boolean followsLineEnd(final int position) {
             final int before = position > 0 && request[position - 1] == '\r' ? position - 2 : position - 1;
             return before >= 0 && request[before] == '\n';
         }

@@ -14,12 +14,12 @@ import java.lang.management.ManagementFactory;
  * @param unidentifiedPeers maximum number of connections on the peer port that have not completed the handshake, and
  *     also the maximum accepted there per loop iteration
  */
-record NetDescriptors(int clients, int strangers) {
+record NetDescriptors(int clients, int unidentifiedPeers) {
     /** Reserved for open log files, directories being flushed, DNS lookups, and files that the JVM reads. */
     private static final int FILES = 48;
 
     /** Reserved for the HTTP port and its connections. */
-    private static final int HTTP = 1 + HttpPort.MOST_CONNECTIONS;
+    private static final int HTTP = 1 + HttpPort.MAX_CONNECTIONS;
 
     /** An established connection and its replacement. */
     private static final int PER_PEER = 2;
@@ -28,9 +28,9 @@ record NetDescriptors(int clients, int strangers) {
      * A closed connection releases its descriptor only at the next select. Until then, the same number of connections
      * may be accepted again.
      */
-    private static final int PER_STRANGER = 2;
+    private static final int PER_UNIDENTIFIED_PEER = 2;
 
-    private static final int STRANGERS_SHARE = 4;
+    private static final int UNIDENTIFIED_PEERS_SHARE = 4;
 
     /** @throws IOException with a one-line message, if the limit is too low */
     static NetDescriptors of(final int peers) throws IOException {
@@ -43,11 +43,12 @@ record NetDescriptors(int clients, int strangers) {
     static NetDescriptors of(final int peers, final long allowed, final long open) throws IOException {
         final long others = open + FILES + HTTP + (long) PER_PEER * peers;
         final long free = allowed - others;
-        final long unidentified = Math.min(NetLimits.MAX_STRANGERS, free / STRANGERS_SHARE / PER_STRANGER);
-        final long clients = free - PER_STRANGER * unidentified;
+        final long unidentified =
+                Math.min(NetLimits.MAX_UNIDENTIFIED_PEERS, free / UNIDENTIFIED_PEERS_SHARE / PER_UNIDENTIFIED_PEER);
+        final long clients = free - PER_UNIDENTIFIED_PEER * unidentified;
         if (unidentified < 1) {
             throw new IOException("the system allows " + allowed + " open files (ulimit -n), and at least "
-                    + (others + STRANGERS_SHARE * PER_STRANGER) + " are needed");
+                    + (others + UNIDENTIFIED_PEERS_SHARE * PER_UNIDENTIFIED_PEER) + " are needed");
         }
         return new NetDescriptors((int) Math.min(Integer.MAX_VALUE, clients), (int) unidentified);
     }

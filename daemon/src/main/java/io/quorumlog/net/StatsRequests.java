@@ -16,17 +16,17 @@ import org.agrona.concurrent.NanoClock;
 final class StatsRequests {
     private final NanoClock clock;
     private final Runnable wakeUp;
-    private final AtomicReference<Question> open = new AtomicReference<>();
-    private final AtomicLong turnBeganNs;
+    private final AtomicReference<Request> open = new AtomicReference<>();
+    private final AtomicLong iterationStartNs;
 
-    private static final class Question {
+    private static final class Request {
         private final CountDownLatch isAnswered = new CountDownLatch(1);
         /** The time from which the loop counts as stalled if it does not respond. */
         private final long unansweredSinceNs;
 
         private volatile Figures figures;
 
-        Question(final long unansweredSinceNs) {
+        Request(final long unansweredSinceNs) {
             this.unansweredSinceNs = unansweredSinceNs;
         }
     }
@@ -34,22 +34,22 @@ final class StatsRequests {
     StatsRequests(final NanoClock clock, final Runnable wakeUp) {
         this.clock = clock;
         this.wakeUp = wakeUp;
-        turnBeganNs = new AtomicLong(clock.nanoTime());
+        iterationStartNs = new AtomicLong(clock.nanoTime());
     }
 
     // Called on the loop thread.
 
-    void onTurn(final long nowNs) {
-        turnBeganNs.setOpaque(nowNs);
+    void onIteration(final long nowNs) {
+        iterationStartNs.setOpaque(nowNs);
     }
 
-    boolean isAsked() {
+    boolean hasRequest() {
         return open.get() != null;
     }
 
     /** Takes the request before it collects the statistics, so that no caller gets values older than its call. */
     void answer(final Supplier<Figures> figures) {
-        final Question pending = open.getAndSet(null);
+        final Request pending = open.getAndSet(null);
         pending.figures = figures.get();
         pending.isAnswered.countDown();
     }
@@ -60,8 +60,8 @@ final class StatsRequests {
      * @param isWaiting whether the loop is idle and waiting for work; that time does not count as a stall
      * @return null on timeout
      */
-    Figures ask(final long timeoutNs, final boolean isWaiting) {
-        final Question pending = join(isWaiting);
+    Figures request(final long timeoutNs, final boolean isWaiting) {
+        final Request pending = join(isWaiting);
         wakeUp.run();
         try {
             pending.isAnswered.await(timeoutNs, TimeUnit.NANOSECONDS);
@@ -71,15 +71,15 @@ final class StatsRequests {
         return pending.figures;
     }
 
-    private Question join(final boolean isWaiting) {
-        Question own = null;
+    private Request join(final boolean isWaiting) {
+        Request own = null;
         while (true) {
-            final Question asked = open.get();
+            final Request asked = open.get();
             if (asked != null) {
                 return asked;
             }
             if (own == null) {
-                own = new Question(isWaiting ? clock.nanoTime() : turnBeganNs.getOpaque());
+                own = new Request(isWaiting ? clock.nanoTime() : iterationStartNs.getOpaque());
             }
             if (open.compareAndSet(null, own)) {
                 return own;
@@ -88,12 +88,12 @@ final class StatsRequests {
     }
 
     long stalledNs() {
-        final Question asked = open.get();
+        final Request asked = open.get();
         if (asked == null) {
             return 0;
         }
         // If an iteration started after the request, it has not finished, and the stall counts from its start.
-        final long startNs = turnBeganNs.getOpaque();
+        final long startNs = iterationStartNs.getOpaque();
         final long sinceNs = startNs - asked.unansweredSinceNs > 0 ? startNs : asked.unansweredSinceNs;
         return Math.max(0, clock.nanoTime() - sinceNs);
     }

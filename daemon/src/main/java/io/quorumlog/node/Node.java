@@ -54,7 +54,7 @@ final class Node {
     private final NodeConfig config;
     private final NodeAssembly assembly;
     private final String version;
-    private final ProcessExit end;
+    private final ProcessExit processExit;
     private final NodeMetrics metrics;
     private final Thread thread = new Thread(this::run, "event-loop");
     private final CountDownLatch hasStopped = new CountDownLatch(1);
@@ -72,7 +72,7 @@ final class Node {
         this.config = config;
 
         this.version = version;
-        this.end = exit;
+        this.processExit = exit;
         metrics = new NodeMetrics(config, tls, version);
         assembly = new NodeAssembly(config, users, tls, version, metrics);
     }
@@ -96,7 +96,7 @@ final class Node {
         } else {
             LOG.info("stopped node={} before it had started", config.nodeId());
         }
-        end.quietly(ProcessExit.STOPPED);
+        processExit.quietly(ProcessExit.STOPPED);
     }
 
     /** Returns the loop to stop, or null if it has not started, in which case it never will. */
@@ -118,7 +118,7 @@ final class Node {
         }
         final NoSpaceException full = diskFull;
         if (full != null) {
-            end.withError(full.getMessage());
+            processExit.withError(full.getMessage());
         }
         hasStopped.countDown();
     }
@@ -126,23 +126,23 @@ final class Node {
     /** Reports a fatal error and exits; does not return. */
     private void fail(final Throwable thrown) {
         if (thrown instanceof DamagedLogException) {
-            end.withError(inDirectory(thrown.getMessage()) + "; "
+            processExit.withError(inDirectory(thrown.getMessage()) + "; "
                     + DamageAdvice.of(config.cluster().membership().size()));
         } else if (thrown instanceof StorageException) {
-            end.withError(inDirectory(thrown.getMessage()));
+            processExit.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {
-            end.withError(inDirectory("another member contradicts this data (" + thrown.getMessage()
+            processExit.withError(inDirectory("another member contradicts this data (" + thrown.getMessage()
                     + "); one of the two has lost state, as if its disk had been rolled back: keep this"
                     + " directory, and start the member that was rolled back without data"));
         } else if (thrown instanceof CannotStartException) {
-            end.withError(thrown.getMessage());
+            processExit.withError(thrown.getMessage());
         } else {
-            end.withThrowable(thrown);
+            processExit.withThrowable(thrown);
         }
     }
 
     private void startAndRun() throws IOException, CannotStartException {
-        assembly.tryTrace();
+        assembly.checkTraceWritable();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
         final NodeIdentity identity =
@@ -177,7 +177,7 @@ final class Node {
                     TraceFile trace = assembly.openTrace()) {
                 FirstStart.done(config.dataDir());
                 LOG.info(opened.recovered().report().summary());
-                if (!opened.recovered().areIndexesRight()) {
+                if (!opened.recovered().areIndexesValid()) {
                     LOG.warn("a closed file's index does not match its entries: the whole log is read at"
                             + " every startup");
                 }
@@ -206,7 +206,7 @@ final class Node {
         } catch (final Throwable t) {
             // Fail before anything is closed: without memory or disk space, closing would only cause more errors.
             if (t instanceof DamagedLogException damage) {
-                end.withError(inDirectory(opened.verifyAtNextStart(damage)));
+                processExit.withError(inDirectory(opened.verifyAtNextStart(damage)));
             }
             fail(t);
         }
@@ -243,7 +243,7 @@ final class Node {
                 return;
             }
         }
-        end.withError(inDirectory(failure.getMessage()));
+        processExit.withError(inDirectory(failure.getMessage()));
     }
 
     /**

@@ -84,10 +84,10 @@ final class NodeAssembly {
         return replica;
     }
 
-    void tryTrace() throws CannotStartException {
+    void checkTraceWritable() throws CannotStartException {
         if (config.trace() != null) {
             try {
-                TraceFile.tryOut(config.trace(), config.dataDir());
+                TraceFile.checkWritable(config.trace(), config.dataDir());
             } catch (final IOException e) {
                 throw noTrace(e);
             }
@@ -124,7 +124,7 @@ final class NodeAssembly {
                 config.cluster().membership(),
                 this::peer,
                 bindAddress,
-                config.isBindNamed() && !bindAddress.isAnyLocalAddress(),
+                config.isBindExplicit() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
                 config.maxEntryBytes(),
                 config.isFsync(),

@@ -88,7 +88,8 @@ final class NodeCommandLine {
         final String suggestion = Spelling.closest(
                 unmatched.get(0).replaceFirst("=.*", ""),
                 Arrays.stream(Setting.values()).map(Setting::flag).toList());
-        allowed.append(suggestion == null ? "" : "; did you mean " + suggestion + "?").append("; valid flags are ");
+        allowed.append(suggestion == null ? "" : "; did you mean " + suggestion + "?")
+                .append("; valid flags are ");
         for (final Setting setting : Setting.values()) {
             allowed.append(setting.flag()).append(", ");
         }

@@ -31,9 +31,9 @@ record NodeEnvironment(
         UsersWatcher users,
         MetricsWriter metricsWriter,
         RoleLogger roles,
-        BlankStateLogger blankness,
+        BlankStateLogger blankState,
         EntrySizeLogger sizes,
-        RoundTripLogger distances,
+        RoundTripLogger roundTrips,
         AuditLogger audit)
         implements ReplicaEnvironment {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEnvironment.class);
@@ -100,8 +100,8 @@ record NodeEnvironment(
     }
 
     @Override
-    public AccessPolicy guard() {
-        return users.guard();
+    public AccessPolicy accessPolicy() {
+        return users.accessPolicy();
     }
 
     @Override
@@ -111,17 +111,17 @@ record NodeEnvironment(
 
     @Override
     public void onVoteWithheld(final int candidate, final long term, final String reason) {
-        blankness.onVoteWithheld(SystemNanoClock.INSTANCE.nanoTime(), candidate, term, reason);
+        blankState.onVoteWithheld(SystemNanoClock.INSTANCE.nanoTime(), candidate, term, reason);
     }
 
     @Override
     public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
-        distances.onFarMember(member, roundTripNs, fittingTimeoutNs);
+        roundTrips.onFarMember(member, roundTripNs, fittingTimeoutNs);
     }
 
     @Override
-    public void onBlanknessEnded(final long term, final int leaderId) {
-        blankness.onEnded(term, leaderId);
+    public void onBlankStateEnded(final long term, final int leaderId) {
+        blankState.onEnded(term, leaderId);
     }
 
     @Override

@@ -45,25 +45,25 @@ public final class NodeMain {
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
 
         final NodeCommandLine.Parsed parsed =
-                orEnd(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), exit);
+                orExit(() -> NodeCommandLine.parse(arguments, System.getenv(), version()), exit);
         if (parsed.text() != null) {
             StandardOutput.print(output -> output.write(parsed.text()), exit);
             exit.quietly(ProcessExit.STOPPED);
         }
         if (parsed.offline() != null) {
             stopSignal.uninstall();
-            lookOffline(parsed.offline(), exit);
+            runOffline(parsed.offline(), exit);
         }
         UnknownVariables.in(System.getenv()).forEach(LoggerFactory.getLogger(NodeMain.class)::warn);
         final NodeConfig config = parsed.config();
-        final UsersWatcher users = orEnd(() -> UsersWatcher.begin(config.clients()), exit);
-        final TlsSettings tls = orEnd(() -> CertificateWatcher.begin(config.tls(), config.self()), exit);
+        final UsersWatcher users = orExit(() -> UsersWatcher.begin(config.clients()), exit);
+        final TlsSettings tls = orExit(() -> CertificateWatcher.begin(config.tls(), config.self()), exit);
         final Node node = new Node(config, users, tls, version(), exit);
-        stopSignal.stops(node);
+        stopSignal.setNode(node);
         node.start();
     }
 
-    private static <T> T orEnd(final Supplier<T> task, final ProcessExit exit) {
+    private static <T> T orExit(final Supplier<T> task, final ProcessExit exit) {
         try {
             return task.get();
         } catch (final ConfigException e) {
@@ -73,7 +73,7 @@ public final class NodeMain {
     }
 
     /** Runs an offline task and exits; does not return. */
-    private static void lookOffline(final OfflineTask task, final ProcessExit exit) {
+    private static void runOffline(final OfflineTask task, final ProcessExit exit) {
         try {
             StandardOutput.print(task::run, exit);
             exit.quietly(ProcessExit.STOPPED);

@@ -44,7 +44,7 @@ final class NodePorts {
                 final String problem = "can't listen on ports " + self.peer().port() + " and "
                         + config.clientListenPort() + ": host " + config.bind() + ", from " + config.bindSource()
                         + ", does not resolve";
-                if (config.isBindNamed()) {
+                if (config.isBindExplicit()) {
                     throw new CannotStartException(
                             problem + "; fix the name, or set bind to an address of this machine", e);
                 }

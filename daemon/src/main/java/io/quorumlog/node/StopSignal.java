@@ -21,7 +21,7 @@ final class StopSignal extends Thread {
     }
 
     /** Sets the node to stop when a signal arrives. */
-    synchronized void stops(final Node started) {
+    synchronized void setNode(final Node started) {
         node = started;
     }
 

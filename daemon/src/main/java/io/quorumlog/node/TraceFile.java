@@ -26,7 +26,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
 
     private final Path path;
     private final FileOutputStream stream;
-    private boolean isOver;
+    private boolean isClosed;
 
     private TraceFile(final Path path, final FileOutputStream stream) {
         this.path = path;
@@ -39,7 +39,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
      *
      * @throws IOException if the file is not writable; the message gives the cause and a remedy
      */
-    static void tryOut(final Path path, final Path dataDir) throws IOException {
+    static void checkWritable(final Path path, final Path dataDir) throws IOException {
         final Path directory = path.toAbsolutePath().normalize().getParent();
         if (dataDir.toAbsolutePath().normalize().equals(directory) && Files.notExists(dataDir)) {
             return;
@@ -55,7 +55,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
             // the file.
             return;
         } catch (final IOException e) {
-            throw new IOException(IoErrors.ofMaking(path, Setting.TRACE.settingName(), e), e);
+            throw new IOException(IoErrors.ofCreating(path, Setting.TRACE.settingName(), e), e);
         }
     }
 
@@ -82,7 +82,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
 
     @Override
     public void write(final byte[] lines, final int length) {
-        if (isOver) {
+        if (isClosed) {
             return;
         }
         try {
@@ -95,7 +95,7 @@ final class TraceFile implements TraceOutput, AutoCloseable {
 
     @Override
     public void close() {
-        isOver = true;
+        isClosed = true;
         try {
             stream.close();
         } catch (final IOException e) {

@@ -106,7 +106,7 @@ final class MessageSender {
     /** Sends the snapshot to a follower that needs trimmed entries. Returns true if the connection accepted it. */
     boolean sendSnapshot(final int to, final long round) {
         checkTermIsDurable();
-        return effects.sendBegin(
+        return effects.sendSnapshot(
                 to,
                 startLog.wrapAndEncode(scratch, 0, raft.config().memberId(), raft.term())
                         .round(round));

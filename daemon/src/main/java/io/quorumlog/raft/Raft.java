@@ -102,7 +102,11 @@ public final class Raft {
         votePolicy = new VotePolicy(this, effects);
         sender = new MessageSender(this, effects);
         checkIsInLog(commitIndex);
-        Invariant.check(log.lastTerm() <= term, "the last entry is ahead of the current term (last, term)", log.lastTerm(), term);
+        Invariant.check(
+                log.lastTerm() <= term,
+                "the last entry is ahead of the current term (last, term)",
+                log.lastTerm(),
+                term);
         role = new Follower(this, NONE);
         resetElectionTimer();
     }
@@ -293,7 +297,7 @@ public final class Raft {
 
     /** Replaces the log with the leader's snapshot. */
     void installSnapshot(final LogRecord snapshot) {
-        log.beginAt(snapshot);
+        log.installSnapshot(snapshot);
         writes.begunAt(log.lastRecordSeq(), log.baseIndex());
         commitUpTo(log.baseIndex());
     }
@@ -375,7 +379,7 @@ public final class Raft {
         }
         persistHardState();
         blankState.onEndPersisted(hardStateSeq);
-        effects.onBlanknessEnded(term, leaderId);
+        effects.onBlankStateEnded(term, leaderId);
         return true;
     }
 

@@ -28,7 +28,7 @@ public interface RaftEffects {
      *
      * @return whether the connection took it
      */
-    boolean sendBegin(int to, StartLog message);
+    boolean sendSnapshot(int to, StartLog message);
 
     /** All entries up to here are committed. Rises with each call. */
     void onCommit(long commitIndex);
@@ -45,7 +45,7 @@ public interface RaftEffects {
     void onFarMember(int member, long roundTripNs, long fittingTimeoutNs);
 
     /** This member is blank no more; {@code leaderId} brought it up to date, or founds the cluster. */
-    void onBlanknessEnded(long term, int leaderId);
+    void onBlankStateEnded(long term, int leaderId);
 
     /** Role, term or known leader changed; {@code leaderId} 0 while none is known; {@code reason} in words. */
     void onRole(RoleKind role, long term, int leaderId, String reason);

@@ -83,7 +83,7 @@ public interface RaftLog {
      * @param state the leader's {@code FILE_STATE}, checked: its index and term are those of that entry, which is
      *     committed
      */
-    void beginAt(LogRecord state);
+    void installSnapshot(LogRecord state);
 
     /**
      * Appends the hard state.

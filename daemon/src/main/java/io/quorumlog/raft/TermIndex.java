@@ -14,7 +14,7 @@ public final class TermIndex {
     private long lastIndex;
 
     /** Makes this the terms of a log that begins behind an entry, whose term is known. */
-    public void beginBehind(final long index, final long term) {
+    public void resetAfter(final long index, final long term) {
         baseIndex = index;
         lastIndex = index;
         runs = 0;
@@ -86,7 +86,10 @@ public final class TermIndex {
     /** Term of the entry at {@link #baseIndex()}…{@link #lastIndex()}; 0 for 0. */
     public long termAt(final long index) {
         Invariant.check(
-                index >= baseIndex && index <= lastIndex, "term requested for an entry outside the log", index, lastIndex);
+                index >= baseIndex && index <= lastIndex,
+                "term requested for an entry outside the log",
+                index,
+                lastIndex);
         return index == 0 ? 0 : terms[runOf(index)];
     }
 

@@ -91,8 +91,8 @@ final class DiskPressure {
 
     /** Tells the leader about this member's disk. */
     void report(final AppendReply reply) {
-        reply.diskShort(isBelowFreeBytes() && !log.isTrimUnderWay())
-                .overSizeLimit(isOverSizeLimit() && !log.isTrimUnderWay())
+        reply.diskShort(isBelowFreeBytes() && !log.isTrimPending())
+                .overSizeLimit(isOverSizeLimit() && !log.isTrimPending())
                 .diskNearlyFull(isNearlyFull());
     }
 
@@ -149,7 +149,7 @@ final class DiskPressure {
                 return members.id(slot);
             }
         }
-        return isOwnNeed && !log.isTrimUnderWay() ? config.memberId() : 0;
+        return isOwnNeed && !log.isTrimPending() ? config.memberId() : 0;
     }
 
     /**
@@ -163,6 +163,6 @@ final class DiskPressure {
         final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
         stepNs = nowNs;
         newestFileAtStep = log.newestFile();
-        return log.beginThatFrees(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
+        return log.trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
     }
 }

@@ -163,7 +163,7 @@ final class Levels {
     }
 
     /** Raises the level if that is due and this member leads. Costs next to nothing otherwise. */
-    void onTurn(final Raft raft, final Retention retention, final long nowNs) {
+    void onIteration(final Raft raft, final Retention retention, final long nowNs) {
         if (nowNs >= nextLookNs) {
             nextLookNs = nowNs + config.heartbeatNs();
             if (raft.role() == RoleKind.LEADER && risesInNs(nowNs) == 0) {

@@ -97,7 +97,7 @@ public final class MemberEvents {
     }
 
     /** The hard state of a member that is blank no more may name its leader as if it had voted. That is no vote. */
-    void onBlanknessEnded(final long term, final int byLeaderId) {
+    void onBlankStateEnded(final long term, final int byLeaderId) {
         seenTerm = log.term();
         seenVote = log.votedFor();
         note("blank=no term=" + term + " leader=" + byLeaderId);

@@ -120,7 +120,7 @@ public final class Replica implements ReplicaPort {
                 config, log, raft, trace, surroundings, events.recent(), levels, retention, status, nowNs);
         sessions = new Sessions(
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
-        sessions.setPolicy(surroundings.guard());
+        sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
         measures = new ReplicaMetrics(config, raft);
     }
@@ -133,7 +133,7 @@ public final class Replica implements ReplicaPort {
         wallMs = wallClockMs;
         raft.time(now, wallClockMs);
         commands.time(now);
-        sessions.setPolicy(surroundings.guard());
+        sessions.setPolicy(surroundings.accessPolicy());
     }
 
     @Override
@@ -242,11 +242,11 @@ public final class Replica implements ReplicaPort {
     @Override
     public void fireTimers() {
         raft.fireTimers();
-        if (retention.onTurn(raft, nowNs, wallMs)) {
-            trimmedFiles.onTurn(raft, sessions, nowNs);
-            warnings.onTurn(nowNs);
+        if (retention.onIteration(raft, nowNs, wallMs)) {
+            trimmedFiles.onIteration(raft, sessions, nowNs);
+            warnings.onIteration(nowNs);
         }
-        levels.onTurn(raft, retention, nowNs);
+        levels.onIteration(raft, retention, nowNs);
         if (nowNs >= markDeadlineNs) {
             markDeadlineNs = Long.MAX_VALUE;
             if (log.isMarkDue()) {
@@ -259,7 +259,7 @@ public final class Replica implements ReplicaPort {
     public void sendPending() {
         raft.sendPending();
         events.noteVote();
-        measures.onTurn(log.lastIndex(), nowNs);
+        measures.onIteration(log.lastIndex(), nowNs);
         if (log.lastRecordSeq() != seenSeq) {
             seenSeq = log.lastRecordSeq();
             markDeadlineNs = nowNs + MARK_AFTER_NS;
@@ -295,7 +295,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public ReplicaFigures figures() {
-        return measures.figures(
+        return measures.stats(
                 commands.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions.errorsTotal());
     }
 
@@ -396,7 +396,7 @@ public final class Replica implements ReplicaPort {
 
     /** Hands leadership to the most up-to-date follower, if this member leads and has one. */
     public void beginShutdown() {
-        trims.onTurn(raft.leaderId(), nowNs);
+        trims.onIteration(raft.leaderId(), nowNs);
         trims.flush();
         final int successor = raft.mostUpToDateFollower();
         shutdownDeadlineNs = nowNs;

@@ -88,18 +88,18 @@ final class ReplicaEffects implements RaftEffects {
         if (levels.speaks(member) >= log.nextLevel()) {
             return Long.MAX_VALUE;
         }
-        return log.risingIndex() == Long.MAX_VALUE ? 0 : log.risingIndex() - 1;
+        return log.pendingLevelIndex() == Long.MAX_VALUE ? 0 : log.pendingLevelIndex() - 1;
     }
 
     @Override
-    public boolean sendBegin(final int to, final StartLog message) {
+    public boolean sendSnapshot(final int to, final StartLog message) {
         final MutableDirectBuffer target = transport.claim(to, StartLog.LENGTH + maxEntriesBytes);
         if (target == null || levels.speaks(to) < log.level()) {
             return false;
         }
         final int offset = transport.claimedOffset();
         target.putBytes(offset, message.buffer(), message.offset(), StartLog.LENGTH);
-        final int length = log.reader().copyBegin(target, offset + StartLog.LENGTH);
+        final int length = log.reader().copySnapshot(target, offset + StartLog.LENGTH);
         begin.wrapForState(target, offset).stateBytes(length);
         transport.commit(StartLog.LENGTH + length);
         return true;
@@ -123,9 +123,9 @@ final class ReplicaEffects implements RaftEffects {
     }
 
     @Override
-    public void onBlanknessEnded(final long term, final int leaderId) {
-        events.onBlanknessEnded(term, leaderId);
-        surroundings.onBlanknessEnded(term, leaderId);
+    public void onBlankStateEnded(final long term, final int leaderId) {
+        events.onBlankStateEnded(term, leaderId);
+        surroundings.onBlankStateEnded(term, leaderId);
     }
 
     @Override

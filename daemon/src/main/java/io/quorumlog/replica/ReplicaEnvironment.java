@@ -54,7 +54,7 @@ public interface ReplicaEnvironment {
     PendingText metrics();
 
     /** The access policy of the client port. Returns the same object until the policy changes. */
-    default AccessPolicy guard() {
+    default AccessPolicy accessPolicy() {
         return AccessPolicy.OPEN;
     }
 
@@ -79,7 +79,7 @@ public interface ReplicaEnvironment {
     void onFarMember(int member, long roundTripNs, long fittingTimeoutNs);
 
     /** Called when this member stops being blank: {@code leaderId} brought it up to date or bootstraps the cluster. */
-    void onBlanknessEnded(long term, int leaderId);
+    void onBlankStateEnded(long term, int leaderId);
 
     /**
      * Called on every attempt to send a member an entry that is too large, because {@code max-entry-bytes} has been

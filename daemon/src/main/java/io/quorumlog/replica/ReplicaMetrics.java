@@ -24,7 +24,7 @@ final class ReplicaMetrics {
     }
 
     /** Called at the end of each loop iteration. */
-    void onTurn(final long lastIndex, final long nowNs) {
+    void onIteration(final long lastIndex, final long nowNs) {
         final int leaderId = raft.leaderId();
         if (leaderId != lastLeaderId && leaderId != Raft.NONE) {
             leaderChangesTotal += lastLeaderId == Raft.NONE ? 0 : 1;
@@ -43,7 +43,7 @@ final class ReplicaMetrics {
     }
 
     /** @param errors counts of error replies */
-    ReplicaFigures figures(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
+    ReplicaFigures stats(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
         return new ReplicaFigures(
                 status,
                 raft.isBlank(),

@@ -106,13 +106,13 @@ final class Retention {
      *
      * @return whether a check was due
      */
-    boolean onTurn(final Raft raft, final long nowNs, final long wallMs) {
+    boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
         if (nowNs < nextCheckNs) {
             return false;
         }
         nextCheckNs = nowNs + EVERY_NS;
         expiry.onTime(nowNs, wallMs);
-        history.onTurn(raft.leaderId(), nowNs);
+        history.onIteration(raft.leaderId(), nowNs);
         if (raft.role() != RoleKind.LEADER) {
             disks.forgetReports();
             expiry.cancelSearch();
@@ -169,7 +169,7 @@ final class Retention {
 
     private void applyLimits(final Raft raft, final long nowNs) {
         if (limits.bytes() > 0) {
-            final long first = log.beginWithin(limits.bytes());
+            final long first = log.firstIndexWithin(limits.bytes());
             if (isNew(raft, first)) {
                 trim(raft, first, TrimCause.RETAIN_BYTES, peers.memberThatSets(Retained::bytes));
             }
@@ -181,7 +181,7 @@ final class Retention {
         final int lowOnSpace = disks.memberBelowFreeBytes();
         final int overLimit = disks.memberOverSizeLimit();
         if (lowOnSpace != 0 || overLimit != 0) {
-            final long first = lowOnSpace != 0 ? disks.step(nowNs) : log.beginThatFrees(1, true);
+            final long first = lowOnSpace != 0 ? disks.step(nowNs) : log.trimIndexToFree(1, true);
             if (isNew(raft, first)) {
                 trim(
                         raft,

@@ -46,7 +46,7 @@ final class RetentionWarnings {
         repeatNs = nowNs + REPEAT_NS;
     }
 
-    void onTurn(final long nowNs) {
+    void onIteration(final long nowNs) {
         long newState = peers.version();
         newState = 2 * newState + (isBlockedByLevel() ? 1 : 0);
         newState = 2 * newState + (retention.awaitedMember() != 0 ? 1 : 0);

@@ -38,8 +38,8 @@ final class TracedEffects implements RaftEffects {
     }
 
     @Override
-    public boolean sendBegin(final int to, final StartLog message) {
-        final boolean sent = effects.sendBegin(to, message);
+    public boolean sendSnapshot(final int to, final StartLog message) {
+        final boolean sent = effects.sendSnapshot(to, message);
         if (sent) {
             trace.onBeginSent(to, message, log.baseIndex(), log.termAt(log.baseIndex()));
         }
@@ -63,8 +63,8 @@ final class TracedEffects implements RaftEffects {
     }
 
     @Override
-    public void onBlanknessEnded(final long term, final int leaderId) {
-        effects.onBlanknessEnded(term, leaderId);
+    public void onBlankStateEnded(final long term, final int leaderId) {
+        effects.onBlankStateEnded(term, leaderId);
     }
 
     @Override

@@ -80,8 +80,8 @@ final class TracedLog implements RaftLog {
     }
 
     @Override
-    public void beginAt(final LogRecord state) {
-        log.beginAt(state);
+    public void installSnapshot(final LogRecord state) {
+        log.installSnapshot(state);
         trace.onBegun(state.index(), state.term(), log.lastRecordSeq());
     }
 

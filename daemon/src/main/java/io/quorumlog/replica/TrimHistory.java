@@ -54,7 +54,7 @@ final class TrimHistory {
         proposedFor[cause.ordinal()] = member;
     }
 
-    void onTurn(final int leaderId, final long nowNs) {
+    void onIteration(final int leaderId, final long nowNs) {
         final long first = log.firstIndex();
         if (first > firstIndex) {
             if (log.lastClientIndexAtMost(first - 1) >= firstIndex) {

@@ -50,7 +50,7 @@ final class TrimmedFiles {
         return keptFor;
     }
 
-    void onTurn(final Raft raft, final Sessions sessions, final long nowNs) {
+    void onIteration(final Raft raft, final Sessions sessions, final long nowNs) {
 
         if (!log.hasFileToDelete()) {
             keptFor = log.hasTrimmedFile() ? LATER_FILES : "";
@@ -83,7 +83,7 @@ final class TrimmedFiles {
             if (id != config.memberId()
                     && surroundings.isConnected(id)
                     && nowNs - raft.lastHeardNs(id) < config.electionTimeoutNs()
-                    && log.isNearBegin(raft.matchIndex(id) + 1)
+                    && log.isNearStart(raft.matchIndex(id) + 1)
                     && (nearest == 0 || raft.matchIndex(id) < raft.matchIndex(nearest))) {
                 nearest = id;
             }

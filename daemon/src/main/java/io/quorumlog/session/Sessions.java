@@ -89,7 +89,7 @@ public final class Sessions {
      */
     public void onProgress() {
         visitWaiting();
-        tails.onTurn(log.nowNs());
+        tails.onIteration(log.nowNs());
     }
 
     private void visitWaiting() {

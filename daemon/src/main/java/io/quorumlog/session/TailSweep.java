@@ -32,7 +32,7 @@ final class TailSweep {
     }
 
     /** To be called once a turn. */
-    void onTurn(final long nowNs) {
+    void onIteration(final long nowNs) {
         final long share = Math.max(FEW, (nowNs - servedNs) / READER_NS);
         servedNs = nowNs;
         if (left > 0) {

@@ -38,7 +38,8 @@ public final class LevelMessages {
     private static String obstacle(final NodeStatus status, final int needed) {
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, needed));
         if (older != null) {
-            return "member " + older.id() + " supports only level " + older.speaks() + ": " + remedy(older.supports(), needed);
+            return "member " + older.id() + " supports only level " + older.speaks() + ": "
+                    + remedy(older.supports(), needed);
         }
         if (status.level().next() >= needed) {
             return "the level is being raised; try again shortly";
@@ -49,8 +50,8 @@ public final class LevelMessages {
             return "member " + away.id() + " is not connected; " + command + "without that member";
         }
         final long risesInMs = status.level().risesInMs();
-        return (risesInMs == NodeStatus.UNKNOWN ? "" : "it rises automatically in " + duration(risesInMs) + "; ") + command
-                + "immediately";
+        return (risesInMs == NodeStatus.UNKNOWN ? "" : "it rises automatically in " + duration(risesInMs) + "; ")
+                + command + "immediately";
     }
 
     /** Why the level can't be raised to another one; null if it can. */

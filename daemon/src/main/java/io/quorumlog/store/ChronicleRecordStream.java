@@ -30,10 +30,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
     private final Path directory;
     private final LogSpace space;
-    private final FlushMarker flushedNote;
+    private final FlushMarker flushMarker;
     private final DirectoryWatch watch;
     private final ClosedFiles closedFiles;
-    private final WriteBuffer image;
+    private final WriteBuffer writeBuffer;
     private final UnsafeBuffer buffer;
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
@@ -57,12 +57,12 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             final long end) {
         this.directory = directory;
         this.space = space;
-        this.flushedNote = flushMarker;
+        this.flushMarker = flushMarker;
         this.watch = watch;
         this.currentFile = currentFile;
         closedFiles = new ClosedFiles(directory);
-        image = new WriteBuffer(directory);
-        buffer = image.buffer();
+        writeBuffer = new WriteBuffer(directory);
+        buffer = writeBuffer.buffer();
         SingleChronicleQueue opened = null;
         try {
             opened = SingleChronicleQueueBuilder.binary(directory)
@@ -83,11 +83,12 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             appender = queue.createAppender();
             beginFile(end, 0);
         } catch (final Throwable t) {
-            CloseHelper.quietCloseAll(opened, image);
+            CloseHelper.quietCloseAll(opened, writeBuffer);
             throw t instanceof StorageException
                     ? (StorageException) t
                     : new StorageException(
-                            "data directory " + directory + ": Chronicle Queue cannot open it: " + IoErrors.beneath(t),
+                            "data directory " + directory + ": Chronicle Queue cannot open it: "
+                                    + IoErrors.ofRootCause(t),
                             t);
         }
     }
@@ -107,7 +108,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
                     + documentOffset + ", but the records end at " + usedEnd);
         }
         watch.watch(currentFile);
-        image.begin(currentFile, usedEnd);
+        writeBuffer.begin(currentFile, usedEnd);
         lastDocument = StoreFormat.FIRST_DOCUMENT;
         space.onFileBegun(currentFile, documentOffset, oldEnd);
     }
@@ -124,11 +125,11 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         Invariant.check(
                 headerLength >= LogRecord.HEADER_LENGTH && payloadLength >= 0 && length <= StoreLayout.MAX_RECORD_BYTES,
                 "a record has a header and no more than the largest payload");
-        final int document = (int) image.end();
+        final int document = (int) writeBuffer.end();
         final int offset = document + StoreFormat.DOCUMENT_HEADER_LENGTH;
         final int newEnd = (int) StoreFormat.align(offset + length);
         space.require(newEnd);
-        if (image.release()) {
+        if (writeBuffer.release()) {
             // More of this file must now be read from disk, so cached reads of it may be incomplete.
             closedFiles.forget(currentFile);
         }
@@ -140,7 +141,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         }
         lastDocument = document;
         lastSeq++;
-        image.appended(newEnd);
+        writeBuffer.appended(newEnd);
         space.publishEnd(newEnd);
         return RecordStream.position(currentFile, offset);
     }
@@ -151,22 +152,22 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
      * @return the number of bytes written
      */
     public long write() {
-        return image.write();
+        return writeBuffer.write();
     }
 
     /** Creates the limiter with which the flush thread keeps only the newest records in the page cache. */
-    public PageCacheLimiter cachedPages() {
+    public PageCacheLimiter newPageCacheLimiter() {
         return new PageCacheLimiter(directory, currentFile, PageCacheLimiter.KEPT_BYTES);
     }
 
     /** Writes zeros ahead of the log to make later flushes cheaper ({@link ZeroedSpace}). Flush thread only. */
     public void zeroAhead(final long flushedBytes) {
-        image.zeroAhead(flushedBytes, space);
+        writeBuffer.zeroAhead(flushedBytes, space);
     }
 
     /** End offset of the zeros ahead of the log, for tests. */
     long zeroedEnd() {
-        return image.zeroedEnd();
+        return writeBuffer.zeroedEnd();
     }
 
     @Override
@@ -176,7 +177,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     @Override
     public boolean fits(final int recordLength, final int reserve) {
-        return space.fits(image.end() + documentLength(recordLength) + documentLength(reserve));
+        return space.fits(writeBuffer.end() + documentLength(recordLength) + documentLength(reserve));
     }
 
     private static long documentLength(final int recordLength) {
@@ -237,7 +238,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         } catch (final StorageException e) {
             throw e;
         } catch (final Throwable t) {
-            throw new StorageException(fileName(currentFile) + ": cannot be initialized: " + IoErrors.beneath(t), t);
+            throw new StorageException(
+                    fileName(currentFile) + ": cannot be initialized: " + IoErrors.ofRootCause(t), t);
         }
     }
 
@@ -248,13 +250,13 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
      * @return the file's new end offset
      */
     private long endFile() {
-        final int mark = (int) image.end();
+        final int mark = (int) writeBuffer.end();
         buffer.putInt(mark, StoreFormat.END_OF_FILE, LITTLE_ENDIAN);
         buffer.putInt(mark + Integer.BYTES, StoreFormat.END_OF_FILE_NAME, LITTLE_ENDIAN);
-        image.appended(mark + StoreFormat.END_MARK_LENGTH);
-        image.write();
-        image.writeWritePosition(lastDocument);
-        return image.end();
+        writeBuffer.appended(mark + StoreFormat.END_MARK_LENGTH);
+        writeBuffer.write();
+        writeBuffer.writeWritePosition(lastDocument);
+        return writeBuffer.end();
     }
 
     @Override
@@ -264,7 +266,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     @Override
     public void wrap(final long position, final UnsafeBuffer view) {
-        if (isInImage(position)) {
+        if (isInWriteBuffer(position)) {
             final int offset = (int) position;
             view.wrap(buffer, offset, checkedLength(offset));
         } else {
@@ -274,7 +276,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     @Override
     public void wrapHeader(final long position, final UnsafeBuffer view) {
-        if (isInImage(position)) {
+        if (isInWriteBuffer(position)) {
             final int offset = (int) position;
             checkedLength(offset);
             view.wrap(buffer, offset, LogRecord.HEADER_LENGTH);
@@ -283,12 +285,12 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         }
     }
 
-    private boolean isInImage(final long position) {
-        return RecordStream.file(position) == currentFile && image.has(RecordStream.offset(position));
+    private boolean isInWriteBuffer(final long position) {
+        return RecordStream.file(position) == currentFile && writeBuffer.has(RecordStream.offset(position));
     }
 
     private int checkedLength(final int offset) {
-        final long end = image.end();
+        final long end = writeBuffer.end();
         if (offset >= StoreFormat.FIRST_RECORD && offset + LogRecord.HEADER_LENGTH <= end) {
             final int length =
                     StoreFormat.recordLength(buffer.getInt(offset - StoreFormat.DOCUMENT_HEADER_LENGTH, LITTLE_ENDIAN));
@@ -305,7 +307,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     public long next(final long position, final int recordLength) {
         final int file = RecordStream.file(position);
         final long document = StoreFormat.align(RecordStream.offset(position) + recordLength);
-        final boolean more = file == currentFile ? document < image.end() : closedFiles.hasRecord(file, document);
+        final boolean more = file == currentFile ? document < writeBuffer.end() : closedFiles.hasRecord(file, document);
         return more ? RecordStream.position(file, document + StoreFormat.DOCUMENT_HEADER_LENGTH) : NONE;
     }
 
@@ -322,7 +324,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     @Override
     public void noteFlushed(final long position) {
-        flushedNote.flushed(position);
+        flushMarker.flushed(position);
     }
 
     @Override
@@ -335,8 +337,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         return lastHardState;
     }
 
-    public FlushMarker flushedNote() {
-        return flushedNote;
+    public FlushMarker flushMarker() {
+        return flushMarker;
     }
 
     public DirectoryWatch watch() {
@@ -356,9 +358,9 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     @Override
     public void close() {
         try {
-            image.write();
+            writeBuffer.write();
         } finally {
-            CloseHelper.quietCloseAll(appender, queue, closedFiles, watch, image, flushedNote);
+            CloseHelper.quietCloseAll(appender, queue, closedFiles, watch, writeBuffer, flushMarker);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileForce implements Force, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileForce.class);
-    private static final AtomicBoolean IS_SAID = new AtomicBoolean();
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
     private static final int NO_FILE = -1;
 
     private final Path directory;
@@ -58,10 +58,10 @@ public final class FileForce implements Force, AutoCloseable {
         try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         } catch (final IOException e) {
-            if (!IoErrors.isNotOffered(e)) {
+            if (!IoErrors.isUnsupported(e)) {
                 throw new StorageException(directory + ": flush failed: " + IoErrors.of(e), e);
             }
-            if (IS_SAID.compareAndSet(false, true)) {
+            if (HAS_WARNED.compareAndSet(false, true)) {
                 LOG.warn(
                         "{}: its file system ({}) can't flush a directory: a power failure may lose entire log files",
                         directory,

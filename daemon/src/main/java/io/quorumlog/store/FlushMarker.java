@@ -30,7 +30,7 @@ import org.agrona.CloseHelper;
  * <p>The event loop publishes positions, and the flush thread writes them at most once per second.
  */
 public final class FlushMarker implements AutoCloseable {
-    public static final String NAME = StoredFiles.NOTE_NAME;
+    public static final String NAME = StoredFiles.FLUSH_MARKER_NAME;
 
     private static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
 

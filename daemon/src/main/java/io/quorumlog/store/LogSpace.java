@@ -72,7 +72,7 @@ public final class LogSpace {
         files = new FileSpace(directory);
         free = new FreeSpace(directory, System::nanoTime);
         this.reserve = reserve;
-        oldFiles = new OldFiles(directory, this::lookAtDisk, oldest, closedBytes);
+        oldFiles = new OldFiles(directory, this::refreshFreeSpace, oldest, closedBytes);
         this.maxRecordBytes = maxRecordBytes;
         aheadBytes = maxRecordBytes + StoreLayout.MAX_RESERVE_BYTES + SLACK_BYTES;
     }
@@ -256,7 +256,7 @@ public final class LogSpace {
         reserve.allocate();
         withReserve(() -> allocateFirst(file, prepared, usedEnd));
         reserve.ensureSlack();
-        free.look();
+        free.refresh();
     }
 
     private void allocateFirst(final int file, final boolean prepared, final long usedEnd) {
@@ -288,14 +288,14 @@ public final class LogSpace {
             hasReserved = true;
         }
         if (hasReserved || free.dueInNs() < FreeSpace.SPACING_NS / 2) {
-            lookAtDisk();
+            refreshFreeSpace();
         }
         return worked || hasReserved;
     }
 
-    private void lookAtDisk() {
+    private void refreshFreeSpace() {
         reserve.refill(stepBytes());
-        free.look();
+        free.refresh();
     }
 
     /**
@@ -366,7 +366,7 @@ public final class LogSpace {
         for (int i = 1; i <= SCATTERED_PAGES; i++) {
             final long from = reservedEnd + i * distance;
             if (from < StoreLayout.FILE_BYTES) {
-                files.allocateBehind(name, from, from + 1);
+                files.allocateBeyondEnd(name, from, from + 1);
             }
         }
     }

@@ -5,37 +5,37 @@ package io.quorumlog.store;
  * item is replaced by a new one. Does not allocate after construction. Not thread-safe.
  */
 final class LruList<T> {
-    private final T[] things; // most recently used first
+    private final T[] items; // most recently used first
 
     /** @param items the backing array, with {@code null} in empty slots */
     LruList(final T[] items) {
-        this.things = items;
+        this.items = items;
     }
 
     int size() {
-        return things.length;
+        return items.length;
     }
 
     /** @param index 0 for the most recently used item */
     T get(final int index) {
-        return things[index];
+        return items[index];
     }
 
     /** Moves the item at an index to the front and returns it. */
     T use(final int index) {
-        final T used = things[index];
-        System.arraycopy(things, 0, things, 1, index);
-        things[0] = used;
+        final T used = items[index];
+        System.arraycopy(items, 0, items, 1, index);
+        items[0] = used;
         return used;
     }
 
     /** Moves the least recently used item to the front and returns it. */
     T useOldest() {
-        return use(things.length - 1);
+        return use(items.length - 1);
     }
 
     /** Replaces the most recently used item. */
     void replaceNewest(final T item) {
-        things[0] = item;
+        items[0] = item;
     }
 }

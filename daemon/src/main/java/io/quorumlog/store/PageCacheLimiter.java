@@ -22,7 +22,7 @@ public final class PageCacheLimiter implements AutoCloseable {
     private final Path directory;
     private final long keptBytes;
     private int file;
-    private long letGoTo;
+    private long evictedTo;
     private AdvisedFile advised; // the file, or null before the first advice
 
     /**
@@ -36,19 +36,19 @@ public final class PageCacheLimiter implements AutoCloseable {
     }
 
     /** Evicts pages that are now too far from the log's end. */
-    public void letGo(final int currentFile, final long end) {
-        while (file < currentFile && behind(currentFile, end) >= keptBytes + PORTION_BYTES) {
-            letGoTo += PORTION_BYTES;
-            final boolean isWhole = letGoTo >= StoreLayout.FILE_BYTES;
+    public void evict(final int currentFile, final long end) {
+        while (file < currentFile && bytesToEnd(currentFile, end) >= keptBytes + PORTION_BYTES) {
+            evictedTo += PORTION_BYTES;
+            final boolean isWhole = evictedTo >= StoreLayout.FILE_BYTES;
             if (advised == null) {
                 advised = new AdvisedFile(directory.resolve(FileCycle.fileName(file)));
             }
             // Always start at offset 0, because earlier calls could not evict pages that were still being written back.
-            advised.doNotNeed(0, isWhole ? 0 : letGoTo);
+            advised.doNotNeed(0, isWhole ? 0 : evictedTo);
             if (isWhole) {
                 close();
                 file++;
-                letGoTo = 0;
+                evictedTo = 0;
             }
         }
     }
@@ -58,7 +58,7 @@ public final class PageCacheLimiter implements AutoCloseable {
         if (file < oldestFile) {
             close();
             file = oldestFile;
-            letGoTo = 0;
+            evictedTo = 0;
         }
     }
 
@@ -66,8 +66,8 @@ public final class PageCacheLimiter implements AutoCloseable {
      * Bytes from the last evicted page to the log's end, assuming that all files are full. Files that were rolled early
      * are shorter, so slightly more is evicted.
      */
-    private long behind(final int currentFile, final long end) {
-        return (long) (currentFile - file) * StoreLayout.FILE_BYTES + end - letGoTo;
+    private long bytesToEnd(final int currentFile, final long end) {
+        return (long) (currentFile - file) * StoreLayout.FILE_BYTES + end - evictedTo;
     }
 
     @Override

@@ -16,14 +16,14 @@ final class ReadAhead {
     /** Bytes requested at a time. A flush may have to wait for them, which takes about 0.1 ms of disk time. */
     static final int STEP_BYTES = 128 * 1024;
 
-    private static final int MAX_WALKS = 64;
+    private static final int MAX_CURSORS = 64;
 
-    private final LruList<Walk> walks;
+    private final LruList<Cursor> cursors;
 
     ReadAhead() {
-        final Walk[] empty = new Walk[MAX_WALKS];
-        Arrays.setAll(empty, i -> new Walk());
-        walks = new LruList<>(empty);
+        final Cursor[] empty = new Cursor[MAX_CURSORS];
+        Arrays.setAll(empty, i -> new Cursor());
+        cursors = new LruList<>(empty);
     }
 
     /** Requests the range that is about to be read and, for a sequential reader, the data after it. */
@@ -32,37 +32,37 @@ final class ReadAhead {
         // the kernel's own read-ahead.
         advised.willNeed(start, length);
         final long end = start + length;
-        Walk cursor = find(file, start);
+        Cursor cursor = find(file, start);
         if (cursor == null) {
-            cursor = walks.useOldest();
+            cursor = cursors.useOldest();
             cursor.file = file;
-            cursor.askedTo = end;
+            cursor.requestedTo = end;
         } else {
-            cursor.askedTo = Math.max(cursor.askedTo, end);
-            while (end + AHEAD_BYTES - cursor.askedTo >= STEP_BYTES) {
-                advised.willNeed(cursor.askedTo, STEP_BYTES);
-                cursor.askedTo += STEP_BYTES;
+            cursor.requestedTo = Math.max(cursor.requestedTo, end);
+            while (end + AHEAD_BYTES - cursor.requestedTo >= STEP_BYTES) {
+                advised.willNeed(cursor.requestedTo, STEP_BYTES);
+                cursor.requestedTo += STEP_BYTES;
             }
         }
         cursor.start = start;
         cursor.end = StoreFormat.align(end);
     }
 
-    private Walk find(final int file, final long next) {
-        for (int i = 0; i < walks.size(); i++) {
-            final Walk cursor = walks.get(i);
+    private Cursor find(final int file, final long next) {
+        for (int i = 0; i < cursors.size(); i++) {
+            final Cursor cursor = cursors.get(i);
             if (cursor.file == file && next >= cursor.start && next <= cursor.end) {
-                return walks.use(i);
+                return cursors.use(i);
             }
         }
         return null;
     }
 
     /** A reader's last read. A sequential reader's next read starts within this range or immediately after it. */
-    private static final class Walk {
+    private static final class Cursor {
         private int file = -1;
         private long start;
         private long end;
-        private long askedTo;
+        private long requestedTo;
     }
 }

@@ -100,7 +100,7 @@ public final class StoreFormat {
      * @param prefix the file's first {@link #NAME_OFFSET} + {@link #NAME_LENGTH} bytes, padded with zeros if the file
      *     is shorter
      */
-    public static boolean isBegun(final ByteBuffer prefix) {
+    public static boolean mayBeLogFile(final ByteBuffer prefix) {
         final ByteBuffer header = storeHeader();
         for (int i = NAME_OFFSET; i < NAME_OFFSET + NAME_LENGTH; i++) {
             if (prefix.get(i) != 0 && prefix.get(i) != header.get(i)) {

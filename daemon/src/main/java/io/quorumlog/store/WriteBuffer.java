@@ -33,7 +33,7 @@ final class WriteBuffer implements AutoCloseable {
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
 
     /** Size of a huge page. The kernel would have to split a huge page to reclaim part of it. */
-    private static final long GIVEN_BACK_ALIGNMENT = 2L * StoreLayout.MIB;
+    private static final long RELEASE_ALIGNMENT = 2L * StoreLayout.MIB;
 
     private final Path directory;
     private final long address;
@@ -76,7 +76,7 @@ final class WriteBuffer implements AutoCloseable {
             throw new StorageException(path + ": cannot be opened: " + IoErrors.of(e), e);
         }
         zeroed.begin(path);
-        giveBack(0, end.get());
+        releasePages(0, end.get());
         start = usedEnd;
         written = usedEnd;
         if (usedEnd == 0) {
@@ -107,7 +107,7 @@ final class WriteBuffer implements AutoCloseable {
         if (newStart - start < KEPT_BYTES) {
             return false;
         }
-        giveBack(start, newStart);
+        releasePages(start, newStart);
         start = newStart;
         return true;
     }
@@ -116,8 +116,8 @@ final class WriteBuffer implements AutoCloseable {
      * Returns memory to the kernel; it reads as zeros afterwards. A page that also holds retained data is left for the
      * next call.
      */
-    private void giveBack(final long from, final long to) {
-        final long first = BitUtil.align(address, GIVEN_BACK_ALIGNMENT);
+    private void releasePages(final long from, final long to) {
+        final long first = BitUtil.align(address, RELEASE_ALIGNMENT);
         final long low = Math.max(first, alignDown(address + from));
         final long high = alignDown(address + to);
         if (high > low) {
@@ -126,7 +126,7 @@ final class WriteBuffer implements AutoCloseable {
     }
 
     private static long alignDown(final long pointer) {
-        return pointer & -GIVEN_BACK_ALIGNMENT;
+        return pointer & -RELEASE_ALIGNMENT;
     }
 
     /** The offset at which the appended records end and the next document starts. */

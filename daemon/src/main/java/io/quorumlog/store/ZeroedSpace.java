@@ -62,10 +62,10 @@ final class ZeroedSpace implements AutoCloseable {
 
     ZeroedSpace(final Path directory, final NanoClock clock) {
         this.clock = clock;
-        isOff = !isOfUse(directory);
+        isOff = !isUseful(directory);
     }
 
-    private static boolean isOfUse(final Path directory) {
+    private static boolean isUseful(final Path directory) {
         try {
             final FileStore disk = Files.getFileStore(directory);
             return FILE_SYSTEMS.contains(disk.type()) && FileSpace.PAGE_BYTES % disk.getBlockSize() == 0;

@@ -104,7 +104,7 @@ final class ClockWatchTest {
         final List<Runnable> due = new ArrayList<>(answers);
         answers.clear();
         due.forEach(Runnable::run);
-        watch.onTurn(nowNs);
+        watch.onIteration(nowNs);
     }
 
     private void turns(final int count) {

@@ -88,12 +88,12 @@ final class TrimmedLogTest {
         fixture.append(RecordKind.LEVEL, new byte[] {2, 0}, 0);
         assertEquals(1, log().level());
         assertEquals(2, log().nextLevel());
-        assertEquals(2, log().risingIndex());
+        assertEquals(2, log().pendingLevelIndex());
 
         commitAll(fixture);
         assertEquals(2, log().level());
         assertEquals(2, log().levelIndex());
-        assertEquals(Long.MAX_VALUE, log().risingIndex());
+        assertEquals(Long.MAX_VALUE, log().pendingLevelIndex());
 
         fixture.settle();
         fixture.start();
@@ -218,7 +218,7 @@ final class TrimmedLogTest {
         fixture.stream.flipBit(6, 8L * (fixture.stream.usedBytes(6) / 2));
 
         final DamagedLogException damage = assertThrows(DamagedLogException.class, fixture::recover);
-        assertTrue(damage.soundIndex() > base, damage.getMessage());
+        assertTrue(damage.lastIntactIndex() > base, damage.getMessage());
         fixture.stream.cutOff(damage.position());
         assertThrows(DamagedLogException.class, fixture::recover, "nothing there says that the begin was trimmed");
 
@@ -229,7 +229,7 @@ final class TrimmedLogTest {
         fixture.settle();
         fixture.start();
         assertEquals(base, log().baseIndex());
-        assertEquals(damage.soundIndex(), log().lastIndex());
+        assertEquals(damage.lastIntactIndex(), log().lastIndex());
         assertTrue(log().isBlank());
     }
 
@@ -242,7 +242,7 @@ final class TrimmedLogTest {
 
         final DamagedLogException damage = assertThrows(DamagedLogException.class, fixture::recover);
         assertTrue(damage.getMessage().contains("the start of the log is lost"), damage.getMessage());
-        assertEquals(0, damage.soundIndex(), "nothing there that others could make good");
+        assertEquals(0, damage.lastIntactIndex(), "nothing there that others could make good");
 
         fixture.stream.deleteFile(3);
         assertThrows(DamagedLogException.class, fixture::recover);
@@ -287,7 +287,7 @@ final class TrimmedLogTest {
     private static LogRecord begin(final LogFixture of) {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[1_000]);
         final LogRecord record =
-                new LogRecord().wrap(bytes, 100, of.log.reader().copyBegin(bytes, 100));
+                new LogRecord().wrap(bytes, 100, of.log.reader().copySnapshot(bytes, 100));
         assertTrue(record.isIntact(new Crc32c()));
         return record;
     }
@@ -311,7 +311,7 @@ final class TrimmedLogTest {
                 member.append("what is given up");
             }
 
-            member.log.beginAt(begin(leader));
+            member.log.installSnapshot(begin(leader));
             assertEquals(base, member.log.baseIndex());
             assertEquals(base, member.log.lastIndex());
             assertEquals(base, member.log.commitWatermark());
@@ -340,7 +340,7 @@ final class TrimmedLogTest {
         member.log.persistHardState(1, 1, false);
         appendIdentity(member, new ClusterIdentity(8, 9, Membership.of(MEMBERS), Level.RETENTION));
 
-        member.log.beginAt(begin(leader));
+        member.log.installSnapshot(begin(leader));
         assertEquals(5, member.log.clusterIdHigh());
 
         fillTo(member, 4);
@@ -356,7 +356,7 @@ final class TrimmedLogTest {
         final LogFixture member = new LogFixture(FILE_BYTES);
         member.log.persistHardState(1, 0, false);
         member.append("what is given up");
-        member.log.beginAt(begin(leader));
+        member.log.installSnapshot(begin(leader));
         while (member.stream.currentFile() < 7) {
             member.replicate(member.log.lastIndex() + 1, 1, "next");
         }
@@ -378,7 +378,7 @@ final class TrimmedLogTest {
             member.append("old");
             member.settle();
             final long flushed = member.stream.lastSeq();
-            member.log.beginAt(begin(leader));
+            member.log.installSnapshot(begin(leader));
             final int records = survive;
             member.restart((seq, length) -> seq <= flushed + records ? length : 0);
 

@@ -55,7 +55,7 @@ class HttpPortTest {
     @Test
     void clientOfHttpIsAnswered() throws Exception {
         final HttpClient client = HttpClient.newHttpClient();
-        for (int i = 0; i < 3 * HttpPort.MOST_CONNECTIONS; i++) {
+        for (int i = 0; i < 3 * HttpPort.MAX_CONNECTIONS; i++) {
             final HttpResponse<String> response = client.send(
                     HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + "/a?b=/ill"))
                             .build(),
@@ -104,7 +104,7 @@ class HttpPortTest {
     void clientsThatSendAByteNowAndThenHoldNobodyUp() throws Exception {
         final List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < 3 * HttpPort.MOST_CONNECTIONS; i++) {
+            for (int i = 0; i < 3 * HttpPort.MAX_CONNECTIONS; i++) {
                 slow.add(connect());
                 slow.get(i).getOutputStream().write('G');
                 final long startedNs = System.nanoTime();
@@ -146,7 +146,7 @@ class HttpPortTest {
             socket.getOutputStream().write("GET /large HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
             await().pollInterval(100, TimeUnit.MILLISECONDS)
-                    .atMost(2 * HttpPort.ALL_NS, TimeUnit.NANOSECONDS)
+                    .atMost(2 * HttpPort.EXCHANGE_TIMEOUT_NS, TimeUnit.NANOSECONDS)
                     .until(() -> isClosed(socket));
         }
     }

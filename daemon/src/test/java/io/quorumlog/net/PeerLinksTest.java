@@ -465,7 +465,8 @@ class PeerLinksTest {
         OTHER_MEMBERS(handshake(1, 1, 2, 3), "the peer's cluster has members [1, 2, 3], but this cluster has [1, 2]"),
         OWN_ID(handshake(2, 1, 2), "the peer claims to be member 2, which is this member's ID"),
         UNKNOWN_ID(handshake(9, 1, 2), "member 9 is not in this cluster"),
-        OTHER_CLUSTER(handshakeOfCluster(5, 5, 1, 1, 2), "member 1 belongs to cluster 00000000000000050000000000000005"),
+        OTHER_CLUSTER(
+                handshakeOfCluster(5, 5, 1, 1, 2), "member 1 belongs to cluster 00000000000000050000000000000005"),
         OTHER_VERSION(changed(b -> b[Handshake.PROTOCOL_VERSION_OFFSET] = 99), "the peer uses protocol version 99,"),
         WRONG_MAGIC(changed(b -> b[Handshake.MAGIC_OFFSET] ^= 1), "magic"),
         NO_HANDSHAKE(voteRequest(1, 5), "expected a handshake, but got VoteRequest"),
@@ -793,7 +794,7 @@ class PeerLinksTest {
         assertEquals(MessageKind.HANDSHAKE, nextKind(impatient));
         impatient.close();
         await().atMost(TestNode.PATIENCE)
-                .until(() -> node.call(() -> node.loop.links().strangers()) == 0);
+                .until(() -> node.call(() -> node.loop.links().unidentified()) == 0);
         connectAs(node, 1);
         node.awaitEvents("up 1");
 
@@ -840,7 +841,7 @@ class PeerLinksTest {
         node.awaitEvents("up 1");
 
         assertFalse(member.isClosed());
-        assertTrue(node.call(() -> node.loop.links().strangers()) <= NetLimits.MAX_STRANGERS);
+        assertTrue(node.call(() -> node.loop.links().unidentified()) <= NetLimits.MAX_UNIDENTIFIED_PEERS);
         capture.close();
         assertTrue(capture.lines().size() < 10, capture.lines().size() + " lines");
     }

@@ -29,7 +29,7 @@ class StatsRequestsTest {
         try (TestNode node = new TestNode(1)) {
             final long startedNs = System.nanoTime();
 
-            final Figures figures = node.loop.ask(PATIENCE_NS);
+            final Figures figures = node.loop.requestStats(PATIENCE_NS);
 
             assertNotNull(figures);
             assertTrue(System.nanoTime() - startedNs < PATIENCE_NS / 2);
@@ -44,21 +44,21 @@ class StatsRequestsTest {
         final Figures older = new Figures(null, null, 1);
         final Figures later = new Figures(null, null, 2);
         final CompletableFuture<Figures> first =
-                CompletableFuture.supplyAsync(() -> questions.ask(PATIENCE_NS, true), THREADS);
+                CompletableFuture.supplyAsync(() -> questions.request(PATIENCE_NS, true), THREADS);
         await().atMost(TestNode.PATIENCE).until(() -> asked.get() == 1);
         final AtomicReference<CompletableFuture<Figures>> second = new AtomicReference<>();
 
         questions.answer(() -> {
-            second.set(CompletableFuture.supplyAsync(() -> questions.ask(PATIENCE_NS, true), THREADS));
+            second.set(CompletableFuture.supplyAsync(() -> questions.request(PATIENCE_NS, true), THREADS));
             await().atMost(TestNode.PATIENCE).until(() -> asked.get() == 2);
             return older;
         });
-        assertTrue(questions.isAsked());
+        assertTrue(questions.hasRequest());
         questions.answer(() -> later);
 
         assertSame(older, first.join());
         assertSame(later, second.get().join());
-        assertFalse(questions.isAsked());
+        assertFalse(questions.hasRequest());
     }
 
     @Test
@@ -71,14 +71,14 @@ class StatsRequestsTest {
             final long pausedNs = System.nanoTime();
             TimeUnit.MILLISECONDS.sleep(200); // the time that is measured
 
-            assertNull(node.loop.ask(TimeUnit.MILLISECONDS.toNanos(50)));
+            assertNull(node.loop.requestStats(TimeUnit.MILLISECONDS.toNanos(50)));
             assertTrue(node.loop.stalledNs() >= System.nanoTime() - pausedNs - TimeUnit.MILLISECONDS.toNanos(1));
 
             final long stalledNs = node.loop.stalledNs();
             assertTrue(stalledNs <= System.nanoTime() - aliveNs, stalledNs + " ns");
 
             node.resume();
-            assertNotNull(node.loop.ask(PATIENCE_NS));
+            assertNotNull(node.loop.requestStats(PATIENCE_NS));
             assertEquals(0, node.loop.stalledNs());
         }
     }

@@ -291,9 +291,8 @@ final class NodeConfigTest {
         final String message = refusal("--durabilty=page-cache");
 
         assertTrue(
-                message.startsWith(
-                        "--durabilty=page-cache: unknown flag; did you mean --durability?; valid flags are"
-                                + " --node-id, "),
+                message.startsWith("--durabilty=page-cache: unknown flag; did you mean --durability?; valid flags are"
+                        + " --node-id, "),
                 message);
     }
 

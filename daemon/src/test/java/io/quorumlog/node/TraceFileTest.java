@@ -49,8 +49,8 @@ class TraceFileTest {
         final Path made = Files.writeString(directory.resolve("made"), "torn");
         final Path missing = directory.resolve("missing");
 
-        TraceFile.tryOut(made, directory);
-        TraceFile.tryOut(missing, directory);
+        TraceFile.checkWritable(made, directory);
+        TraceFile.checkWritable(missing, directory);
 
         assertEquals("torn", Files.readString(made));
         assertFalse(Files.exists(missing));
@@ -60,14 +60,14 @@ class TraceFileTest {
     void fileInADataDirectoryYetToBeMadeIsNotTriedOut() throws IOException {
         final Path data = directory.resolve("data");
 
-        TraceFile.tryOut(data.resolve("trace"), data);
-        TraceFile.tryOut(directory.resolve("./data/trace"), data);
+        TraceFile.checkWritable(data.resolve("trace"), data);
+        TraceFile.checkWritable(directory.resolve("./data/trace"), data);
 
         assertFalse(Files.exists(data));
     }
 
     private String refusal(final Path path) {
-        return assertThrows(IOException.class, () -> TraceFile.tryOut(path, directory.resolve("data")))
+        return assertThrows(IOException.class, () -> TraceFile.checkWritable(path, directory.resolve("data")))
                 .getMessage();
     }
 

@@ -625,7 +625,7 @@ final class CoreFixture {
         }
 
         @Override
-        public boolean sendBegin(final int to, final StartLog message) {
+        public boolean sendSnapshot(final int to, final StartLog message) {
             if (clogged.contains(new Way(id, to)) || cut.contains(new Way(id, to))) {
                 return false;
             }
@@ -694,7 +694,7 @@ final class CoreFixture {
         }
 
         @Override
-        public void onBlanknessEnded(final long term, final int leaderId) {
+        public void onBlankStateEnded(final long term, final int leaderId) {
             events.add(id + " is blank no more term=" + term + " leader=" + leaderId);
         }
 

@@ -253,7 +253,7 @@ final class FakeLog implements RaftLog {
     }
 
     @Override
-    public void beginAt(final LogRecord state) {
+    public void installSnapshot(final LogRecord state) {
         records.add(new Stored(state.index(), state.term(), 0, false, null));
         events.accept("begin #" + records.size() + " behind " + state.index() + "@" + state.term());
         entries.clear();

@@ -46,7 +46,7 @@ class RaftAllocationTest {
         }
 
         @Override
-        public void beginAt(final LogRecord state) {
+        public void installSnapshot(final LogRecord state) {
             throw new AssertionError("no log begins late here");
         }
 
@@ -166,7 +166,7 @@ class RaftAllocationTest {
         }
 
         @Override
-        public boolean sendBegin(final int to, final StartLog message) {
+        public boolean sendSnapshot(final int to, final StartLog message) {
             throw new AssertionError("no log begins late here");
         }
 
@@ -180,7 +180,7 @@ class RaftAllocationTest {
         public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {}
 
         @Override
-        public void onBlanknessEnded(final long term, final int leaderId) {}
+        public void onBlankStateEnded(final long term, final int leaderId) {}
 
         @Override
         public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {}

@@ -63,7 +63,7 @@ class MemberEventsTest {
         log.persistHardState(5, 0, true);
         events.noteVote();
         log.persistHardState(5, 2, false);
-        events.onBlanknessEnded(5, 2);
+        events.onBlankStateEnded(5, 2);
         events.noteVote();
 
         told("blank=no term=5 leader=2");

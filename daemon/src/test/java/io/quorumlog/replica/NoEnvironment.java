@@ -68,7 +68,7 @@ record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notice
     public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {}
 
     @Override
-    public void onBlanknessEnded(final long term, final int leaderId) {}
+    public void onBlankStateEnded(final long term, final int leaderId) {}
 
     @Override
     public void onEntryTooLarge(final int member, final long index, final int payloadBytes) {}

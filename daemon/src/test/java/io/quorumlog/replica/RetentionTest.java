@@ -149,7 +149,7 @@ class RetentionTest {
     private long firstAfter(final long seconds) {
         for (long second = 0; second < seconds; second++) {
             pass(TimeUnit.SECONDS.toNanos(1));
-            retention.onTurn(raft, nowNs, wallMs());
+            retention.onIteration(raft, nowNs, wallMs());
             pass(0);
         }
         return log.firstIndex();
@@ -236,7 +236,7 @@ class RetentionTest {
 
         for (int i = 0; i < 15 * 50; i++) {
             pass(Retention.EVERY_NS);
-            retention.onTurn(raft, nowNs, wallMs());
+            retention.onIteration(raft, nowNs, wallMs());
         }
         assertTrue(log.firstIndex() > last, "first " + log.firstIndex());
     }
@@ -346,7 +346,7 @@ class RetentionTest {
         answer(true);
         fillTo(15, 0);
         pass(Retention.EVERY_NS);
-        retention.onTurn(raft, nowNs, wallMs());
+        retention.onIteration(raft, nowNs, wallMs());
         pass(0);
         assertEquals(firstIndexes()[7], log.firstIndex(), "one more, because the last step was too small");
     }

@@ -118,7 +118,8 @@ class ClientSessionTrimTest {
     private void refused(final String reason) {
         client.line("TRIM 1");
 
-        assertEquals("-ERR the cluster is at feature level 1, but TRIM needs level 2: " + reason + "\r\n", client.replies());
+        assertEquals(
+                "-ERR the cluster is at feature level 1, but TRIM needs level 2: " + reason + "\r\n", client.replies());
         assertEquals(3, log.lastIndex());
     }
 

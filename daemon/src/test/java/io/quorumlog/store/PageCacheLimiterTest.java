@@ -65,16 +65,16 @@ class PageCacheLimiterTest {
         write(2);
         write(3);
         try (PageCacheLimiter pages = new PageCacheLimiter(directory, 1, KEPT)) {
-            pages.letGo(1, FILE);
+            pages.evict(1, FILE);
             assertEquals(FILE, cachedBytes(1));
 
-            pages.letGo(2, 10L * StoreLayout.MIB + 5);
+            pages.evict(2, 10L * StoreLayout.MIB + 5);
             assertEquals(FILE - (FILE + 10L * StoreLayout.MIB - KEPT), cachedBytes(1));
 
-            pages.letGo(3, KEPT);
+            pages.evict(3, KEPT);
             assertEquals(0, cachedBytes(1));
             assertEquals(0, cachedBytes(2));
-            pages.letGo(3, FILE);
+            pages.evict(3, FILE);
             assertEquals(FILE, cachedBytes(3));
         }
     }

@@ -24,7 +24,8 @@ final class NodeFiles {
     static NodeFiles make() {
         try (InputStream program = NodeFiles.class.getResourceAsStream(PROGRAM)) {
             if (program == null) {
-                throw new FileNotFoundException(PROGRAM + " was not found on the class path next to " + NodeFiles.class);
+                throw new FileNotFoundException(
+                        PROGRAM + " was not found on the class path next to " + NodeFiles.class);
             }
             final Path directory = Files.createTempDirectory("quorumlog-test");
             Files.copy(program, directory.resolve(PROGRAM));

@@ -81,8 +81,9 @@ public final class AccessOptions {
         Path cert = file(Flag.TLS_CERT, given, environment);
         Path key = file(Flag.TLS_KEY, given, environment);
         if (cert == null != (key == null)) {
-            throw new IllegalArgumentException(Flag.TLS_CERT.text() + " and " + Flag.TLS_KEY.text() + " must be used together; "
-                    + (cert == null ? Flag.TLS_CERT : Flag.TLS_KEY).text() + " is missing");
+            throw new IllegalArgumentException(
+                    Flag.TLS_CERT.text() + " and " + Flag.TLS_KEY.text() + " must be used together; "
+                            + (cert == null ? Flag.TLS_CERT : Flag.TLS_KEY).text() + " is missing");
         }
         String tls = value(Flag.TLS, given, environment);
         if (tls != null && !tls.equals(YES) && !tls.equals(NO)) {

@@ -252,7 +252,8 @@ public final class NodeConnection implements AutoCloseable {
         int count = readStream();
         in.flip();
         if (count < 0) {
-            throw new EOFException(parser.isInsideReply() ? "connection closed in the middle of a reply" : "connection closed");
+            throw new EOFException(
+                    parser.isInsideReply() ? "connection closed in the middle of a reply" : "connection closed");
         }
         if (count == 0) {
             return false;

@@ -44,18 +44,20 @@ public enum Command {
     LAST(arguments(0, 0)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("", "returns the index of the last committed client entry (0: none)")),
-    PING(arguments(0, 1).flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI).help("[text]", "returns PONG, or the text")),
+    PING(arguments(0, 1)
+            .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
+            .help("[text]", "returns PONG, or the text")),
     ECHO(arguments(1, 1).flags(ECHOES_TEXT, IN_CLI).help("text", "returns the text")),
-    STATUS(arguments(0, ANY).flags(IN_CLI).help("[section ...]", "shows the state of the node, its log, traffic and members")),
+    STATUS(arguments(0, ANY)
+            .flags(IN_CLI)
+            .help("[section ...]", "shows the state of the node, its log, traffic and members")),
     INFO(arguments(0, ANY).flags(IDENTIFIES_LIBRARY).help("[section ...]", "the same as STATUS")),
     METRICS(arguments(0, 0).help("", "returns metrics in the Prometheus text format")),
     LEADER(arguments(0, 0).flags(IN_CLI).help("", "returns the leader's ID and client address")),
     MEMBERS(arguments(0, 0).flags(IN_CLI).help("", "lists each member's ID, peer address, client address and role")),
     EVENTS(arguments(0, 3)
             .first("from")
-            .help(
-                    "[from] [BLOCK ms]",
-                    "lists this node's election and connection events: number, microseconds, text")),
+            .help("[from] [BLOCK ms]", "lists this node's election and connection events: number, microseconds, text")),
     TRANSFER(arguments(1, 1)
             .first("id")
             .needs(Permission.ADMIN)

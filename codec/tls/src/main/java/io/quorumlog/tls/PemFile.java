@@ -125,7 +125,8 @@ record PemFile(String setting, Path path, byte[] content) {
         }
         final List<Der> fields = Der.sequence(content);
         if (fields.size() > 1 && Arrays.equals(fields.get(0).content(), PKCS12_VERSION)) {
-            throw needsConversion("is in PKCS#12 (for an old file, add -legacy to the following command)", "pkcs12 " + selection);
+            throw needsConversion(
+                    "is in PKCS#12 (for an old file, add -legacy to the following command)", "pkcs12 " + selection);
         }
     }
 

@@ -92,7 +92,7 @@ final class SimClockLinks implements PeerTransport, ClockNews {
     void fireTimers() {
         clock.fireTimers();
         final boolean wasTransferring = replica.isTransferring();
-        watch.onTurn(node.clock().nowNs());
+        watch.onIteration(node.clock().nowNs());
         if (replica.isTransferring() && !wasTransferring) {
             simulation.reached(Outcome.CLOCK_DEPOSED_ITS_LEADER);
         }

@@ -337,7 +337,7 @@ final class SimNode implements ReplicaEnvironment {
             if (!disk.isDamaged()) {
                 throw e;
             }
-            if (e.soundIndex() > 0 && random.percent(60)) {
+            if (e.lastIntactIndex() > 0 && random.percent(60)) {
                 cutOff(e);
                 if (random.percent(70)) {
                     return recover();
@@ -845,7 +845,7 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
-    public void onBlanknessEnded(final long term, final int leaderId) {
+    public void onBlankStateEnded(final long term, final int leaderId) {
         watch.onBlanknessEnded();
         trace("is blank no more in term " + term, leaderId, null);
     }

@@ -188,8 +188,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("LogMatching", "Liveness", Frames.OWN_CHECK),
             "log/LogState.java",
-            "terms.beginBehind(baseIndex, baseTerm);",
-            "terms.beginBehind(baseIndex, 0);"),
+            "terms.resetAfter(baseIndex, baseTerm);",
+            "terms.resetAfter(baseIndex, 0);"),
     STATE_OF_THE_COMMIT_INDEX_INSTEAD_OF_THE_BOUNDARY(
             "41",
             "a file says of the log before it what was known when the record was written",

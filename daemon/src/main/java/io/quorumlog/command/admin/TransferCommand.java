@@ -51,7 +51,8 @@ public final class TransferCommand implements ActiveCommand {
             context.replies().ok();
         } else if (!log.isTransferring() && leaderId != 0) {
             // The transfer is over: this node still leads, or another member was elected.
-            context.replies().error("ERR member " + target + " could not take over: member " + leaderId + " is the leader");
+            context.replies()
+                    .error("ERR member " + target + " could not take over: member " + leaderId + " is the leader");
         } else if (log.nowNs() >= deadlineNs) {
             context.replies().error("UNCERTAIN it is not yet known whether member " + target + " will take over");
         } else {

@@ -42,8 +42,7 @@ public final class HelloCommand {
         final boolean namesVersion = request.argumentCount() > 1;
         final long version = namesVersion ? request.argumentAsLong(1) : replies.isResp3() ? 3 : 2;
         if (version != 2 && version != 3) {
-            return context.fail(
-                    "NOPROTO the supported protocol versions are 2 and 3, not '" + request.echo(1) + "'");
+            return context.fail("NOPROTO the supported protocol versions are 2 and 3, not '" + request.echo(1) + "'");
         }
         final String refusal = refusal(request, context);
         if (refusal != null) {

@@ -8,7 +8,7 @@ public final class DamagedLogException extends StorageException {
     private static final long serialVersionUID = 1L;
 
     private final long position;
-    private final long soundIndex;
+    private final long lastIntactIndex;
 
     /**
      * Reports damage found while the log is in use.
@@ -27,7 +27,7 @@ public final class DamagedLogException extends StorageException {
     public DamagedLogException(final String message, final Exception cause) {
         super(message, cause);
         position = RecordStream.NONE;
-        soundIndex = 0;
+        lastIntactIndex = 0;
     }
 
     /**
@@ -39,7 +39,7 @@ public final class DamagedLogException extends StorageException {
     public DamagedLogException(final String message, final long position, final long lastIntactIndex) {
         super(message);
         this.position = position;
-        this.soundIndex = lastIntactIndex;
+        this.lastIntactIndex = lastIntactIndex;
     }
 
     /** The position where the damage starts, or {@link RecordStream#NONE} if unknown. */
@@ -48,7 +48,7 @@ public final class DamagedLogException extends StorageException {
     }
 
     /** Index of the last entry before the damage, or 0 if there is none. */
-    public long soundIndex() {
-        return soundIndex;
+    public long lastIntactIndex() {
+        return lastIntactIndex;
     }
 }

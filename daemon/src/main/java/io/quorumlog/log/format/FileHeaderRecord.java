@@ -71,9 +71,9 @@ public final class FileHeaderRecord {
             MEMBERS_OFFSET + Handshake.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_SHORT + SIZE_OF_INT;
 
     /** Length of the fields after the member IDs, from format 2 on. */
-    private static final int MORE_LENGTH = SIZE_OF_SHORT + SIZE_OF_INT;
+    private static final int FORMAT_2_FIELDS_LENGTH = SIZE_OF_SHORT + SIZE_OF_INT;
 
-    private static final int BEGINS_ANEW = 1;
+    private static final int RESETS_LOG = 1;
     private static final int HARD_STATE_SHIFT = 1;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -122,10 +122,10 @@ public final class FileHeaderRecord {
         if (format == Level.FIRST) {
             return length;
         }
-        final int flags = (resetsLog ? BEGINS_ANEW : 0) | state.hardStateFlags() << HARD_STATE_SHIFT;
+        final int flags = (resetsLog ? RESETS_LOG : 0) | state.hardStateFlags() << HARD_STATE_SHIFT;
         target.putShort(offset + length, (short) flags, LITTLE_ENDIAN);
         target.putInt(offset + length + SIZE_OF_SHORT, prevStateOffset, LITTLE_ENDIAN);
-        return length + MORE_LENGTH;
+        return length + FORMAT_2_FIELDS_LENGTH;
     }
 
     /** Wraps a whole record. The caller must have checked that it has at least {@link #FILE_OFFSET} bytes. */
@@ -142,7 +142,7 @@ public final class FileHeaderRecord {
         return buffer.capacity() >= MEMBERS_OFFSET
                 && magic() == MAGIC
                 && format() >= Level.FIRST
-                && buffer.capacity() == membersEnd() + (format() == Level.FIRST ? 0 : MORE_LENGTH);
+                && buffer.capacity() == membersEnd() + (format() == Level.FIRST ? 0 : FORMAT_2_FIELDS_LENGTH);
     }
 
     private int membersEnd() {
@@ -150,8 +150,8 @@ public final class FileHeaderRecord {
     }
 
     /** Whether this file resets the log to a snapshot. */
-    public boolean beginsAnew() {
-        return format() > Level.FIRST && (buffer.getShort(membersEnd(), LITTLE_ENDIAN) & BEGINS_ANEW) != 0;
+    public boolean resetsLog() {
+        return format() > Level.FIRST && (buffer.getShort(membersEnd(), LITTLE_ENDIAN) & RESETS_LOG) != 0;
     }
 
     /** The {@link HardStateRecord#flags()} when the file was started. Valid only from format 2 on. */

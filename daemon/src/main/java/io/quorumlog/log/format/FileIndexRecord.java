@@ -128,7 +128,7 @@ public final class FileIndexRecord {
      * record must be {@linkplain #isWellFormed() well formed}. Slots are not checked here, because each lookup verifies
      * the record that a slot points to.
      */
-    public boolean isPossible() {
+    public boolean isConsistent() {
         final long last = lastIndex();
         if (firstIndex() < 1
                 || last < firstIndex() - 1

@@ -30,7 +30,7 @@ final class EvidenceSearch {
         Found found = first;
         while (found != Found.END) {
             if (found == Found.RECORD && StoredRecord.isKnownKind(scan.record()) && stored.isIntact(scan.record())) {
-                if (testifies(file, scan, hole)) {
+                if (provesFlush(file, scan, hole)) {
                     return files.name(file) + " at offset " + scan.offset();
                 }
                 found = scan.next();
@@ -55,11 +55,11 @@ final class EvidenceSearch {
     }
 
     /** Checks the flush marker. */
-    String inNote(final long hole) {
-        return files.flushedBefore() > hole ? "the file " + StoredFiles.NOTE_NAME : null;
+    String inFlushMarker(final long hole) {
+        return files.flushedBefore() > hole ? "the file " + StoredFiles.FLUSH_MARKER_NAME : null;
     }
 
-    private boolean testifies(final int file, final StoredFiles.Scan scan, final long hole) {
+    private boolean provesFlush(final int file, final StoredFiles.Scan scan, final long hole) {
         final long offset = scan.offset();
         stored.checkVersion(file, offset);
         if (stored.record().kind() == RecordKind.FILE_HEADER && stored.isHeader(scan.record())) {

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class IndexedStart {
     /** Maximum number of additional files to read in order to find one whose preceding state is known. */
-    private static final int MOST_TRIES = 3;
+    private static final int MAX_TRIES = 3;
 
     private final StoredFiles files;
     /** Numbers of the files before the first gap. */
@@ -63,8 +63,8 @@ final class IndexedStart {
         while (unread < most && RecordStream.position(numbers[unread + 1], 0) < replay.flushedBefore()) {
             unread++;
         }
-        for (int tries = 0; unread > 0 && !isBeginKnown(unread); unread--) {
-            if (++tries > MOST_TRIES) {
+        for (int tries = 0; unread > 0 && !isPriorStateKnown(unread); unread--) {
+            if (++tries > MAX_TRIES) {
                 return 0;
             }
         }
@@ -76,7 +76,7 @@ final class IndexedStart {
      * {@code FILE_STATE} provides it. A format 1 file has none, and its header gives only the commit index at the time,
      * so no entry after that index may raise the feature level or trim the log.
      */
-    private boolean isBeginKnown(final int file) {
+    private boolean isPriorStateKnown(final int file) {
         copyHeader(file);
         if (fileHeader.format() > Level.FIRST) {
             copyHeader(file + 1);
@@ -162,7 +162,7 @@ final class IndexedStart {
         if ((fileHeader.clusterIdHigh() | fileHeader.clusterIdLow()) == 0) {
             throw replay.damaged(numbers[count], headerOffset, "the header has no cluster ID");
         }
-        state.founded(
+        state.restoreCluster(
                 new ClusterIdentity(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow(), fileHeader.membership()));
     }
 
@@ -190,7 +190,7 @@ final class IndexedStart {
         try (StoredFiles.Scan scan = files.scan(number, RecordStream.offset(position))) {
             if (!stored.isNextIntact(scan)
                     || record.kind() != RecordKind.FILE_INDEX
-                    || !isPossibleIndex(scan.record())) {
+                    || !isConsistentIndex(scan.record())) {
                 throw replay.damaged(number, scan.offset(), "no valid file index");
             }
             stored.checkVersion(number, scan.offset());
@@ -213,9 +213,9 @@ final class IndexedStart {
     }
 
     /** Wraps {@link #fileIndex}. */
-    private boolean isPossibleIndex(final DirectBuffer bytes) {
+    private boolean isConsistentIndex(final DirectBuffer bytes) {
         return fileIndex.wrap(bytes).isWellFormed()
-                && fileIndex.isPossible()
+                && fileIndex.isConsistent()
                 && fileIndex.firstIndex() > state.commitIndex()
                 && fileIndex.firstIndex() <= replay.nextIndex()
                 && (fileIndex.runCount() == 0

@@ -43,8 +43,8 @@ final class LogOwner {
     private NodeIdentity identityOf(final int file, final FileHeaderRecord header) {
         final Membership members = header.membership();
         if (!NodeIdentity.isValid(header.nodeId(), members)) {
-            throw new DamagedLogException(files.name(file) + " is damaged: its header names node "
-                    + header.nodeId() + " and members " + members + ", which is invalid");
+            throw new DamagedLogException(files.name(file) + " is damaged: its header names node " + header.nodeId()
+                    + " and members " + members + ", which is invalid");
         }
         return new NodeIdentity(header.nodeId(), members);
     }

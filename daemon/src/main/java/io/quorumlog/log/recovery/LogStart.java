@@ -12,7 +12,7 @@ import io.quorumlog.log.format.RecordStream;
  * @param file offset from the oldest file found
  * @param isReset whether that file resets the log to a snapshot
  */
-record LogStart(int file, boolean isAnew) {
+record LogStart(int file, boolean isReset) {
     /** @param filesRead how many of the newest files are read */
     static LogStart find(final StoredFiles files, final int[] found, final int filesRead) {
         final StoredRecord stored = new StoredRecord(files);
@@ -22,10 +22,10 @@ record LogStart(int file, boolean isAnew) {
         int first = Math.max(0, found.length - 1);
         while (first > 0
                 && found[first - 1] + 1 == found[first]
-                && !(first >= oldestRead && beginsAnew(files, found[first], stored))) {
+                && !(first >= oldestRead && resetsLog(files, found[first], stored))) {
             first--;
         }
-        final boolean resets = found.length > 0 && first >= oldestRead && beginsAnew(files, found[first], stored);
+        final boolean resets = found.length > 0 && first >= oldestRead && resetsLog(files, found[first], stored);
         while (!resets && first + 1 < found.length && !mayBeFirst(files, found[first], found[first + 1], stored)) {
             first++;
         }
@@ -47,12 +47,12 @@ record LogStart(int file, boolean isAnew) {
     }
 
     /** Whether a file resets the log to a snapshot, and that snapshot is intact. */
-    static boolean beginsAnew(final StoredFiles files, final int file, final StoredRecord stored) {
+    static boolean resetsLog(final StoredFiles files, final int file, final StoredRecord stored) {
         try (StoredFiles.Scan scan = files.scan(file)) {
             return stored.isNextIntact(scan)
                     && stored.isHeader(scan.record())
                     && stored.fileHeader().format() <= FileHeaderRecord.NEWEST_FORMAT
-                    && stored.fileHeader().beginsAnew()
+                    && stored.fileHeader().resetsLog()
                     && stored.isNextIntact(scan)
                     && stored.record().kind() == RecordKind.FILE_STATE;
         }

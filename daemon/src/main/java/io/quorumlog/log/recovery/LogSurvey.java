@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 public final class LogSurvey {
     private final StoredFiles files;
     private final List<FileSurvey> surveys = new ArrayList<>();
-    private final SupersededEntries supersedings = new SupersededEntries();
+    private final SupersededEntries truncations = new SupersededEntries();
     private final FileHeaderRecord header = new FileHeaderRecord();
 
     private NodeIdentity identity;
@@ -107,7 +107,7 @@ public final class LogSurvey {
 
     private void onEntry(final FileSurvey survey, final long position, final long index) {
         if (index <= lastIndex) {
-            supersedings.add(position, index);
+            truncations.add(position, index);
         }
         lastIndex = index;
         entryRecords++;
@@ -266,7 +266,7 @@ public final class LogSurvey {
                         throw new DamagedLogException(files.name(file) + " at offset " + scan.offset() + ": entry "
                                 + index + " changed while the log was being read");
                     }
-                    visitor.onEntry(record, supersedings.isSuperseded(position, index));
+                    visitor.onEntry(record, truncations.isSuperseded(position, index));
                 }
             }
         }

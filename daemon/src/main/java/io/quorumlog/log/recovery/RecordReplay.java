@@ -43,13 +43,13 @@ final class RecordReplay {
     private boolean marked;
     private boolean isHardStateRead;
     /** Whether the first file read is not the log's original first file. */
-    private boolean isBegunLate;
+    private boolean isPrefixMissing;
 
-    private boolean isBeginKnown;
+    private boolean isPriorStateKnown;
     /** Whether a file was applied from its index, so that some entries were not seen. */
     private boolean hasTakenIndex;
 
-    private boolean isEveryIndexRight = true;
+    private boolean isEveryIndexValid = true;
     private long flushedBefore;
 
     /** @param stored view of the record to apply next */
@@ -104,7 +104,8 @@ final class RecordReplay {
             throw damaged(file, offset, "entry " + index + " leaves a gap in the log");
         }
         if (!RecordKind.isLengthRight(record.kind(), record.payloadLength())) {
-            throw damaged(file, offset, "entry " + index + " has an invalid length of " + record.payloadLength() + " bytes");
+            throw damaged(
+                    file, offset, "entry " + index + " has an invalid length of " + record.payloadLength() + " bytes");
         }
         if (index <= state.commitIndex()) {
             throw damaged(
@@ -135,7 +136,7 @@ final class RecordReplay {
         }
         hardState.wrap(bytes);
         checkHardState(file, offset, hardState.term(), hardState.votedFor(), hardState.commitIndex());
-        checkBlankness(file, offset, hardState.flags());
+        checkBlankState(file, offset, hardState.flags());
         if (hardState.flushedBefore() > RecordStream.position(file, offset)) {
             throw damaged(file, offset, "a hard state claims that later records were flushed");
         }
@@ -149,7 +150,7 @@ final class RecordReplay {
     }
 
     /** Applies the lost-entries and copy flags. Without either, a member that was up to date cannot be blank again. */
-    private void checkBlankness(final int file, final long offset, final int flags) {
+    private void checkBlankState(final int file, final long offset, final int flags) {
         isHardStateRead = true;
         if (HardStateRecord.hasLostEntries(flags)) {
             state.loseEntries();
@@ -193,7 +194,8 @@ final class RecordReplay {
                 && (fileHeader.clusterIdHigh() != cluster.high() || fileHeader.clusterIdLow() != cluster.low())) {
             throw new StorageException(files.name(file) + " belongs to cluster "
                     + ClusterIdentity.idText(fileHeader.clusterIdHigh(), fileHeader.clusterIdLow())
-                    + ", but the earlier files belong to cluster " + ClusterIdentity.idText(cluster.high(), cluster.low()));
+                    + ", but the earlier files belong to cluster "
+                    + ClusterIdentity.idText(cluster.high(), cluster.low()));
         }
         if (fileHeader.flushedBefore() > RecordStream.position(file, offset)) {
             throw damaged(file, offset, "the file header claims that later records were flushed");
@@ -201,7 +203,7 @@ final class RecordReplay {
         flushedBefore = Math.max(flushedBefore, fileHeader.flushedBefore());
         state.fileHeader(fileHeader.term(), fileHeader.votedFor(), fileHeader.prevTimestampMs(), fileHeader.format());
         if (fileHeader.format() > Level.FIRST) {
-            checkBlankness(file, offset, fileHeader.hardStateFlags());
+            checkBlankState(file, offset, fileHeader.hardStateFlags());
             state.hardState(
                     fileHeader.term(), fileHeader.votedFor(), HardStateRecord.isBlank(fileHeader.hardStateFlags()));
         }
@@ -221,13 +223,13 @@ final class RecordReplay {
         if (!fileState.wrap(bytes).isWellFormed() || !state.boundary().isOf(fileState)) {
             throw damaged(file, offset, "the file's snapshot is invalid");
         }
-        final boolean isWhole = !isBegunLate && !hasTakenIndex;
+        final boolean isWhole = !isPrefixMissing && !hasTakenIndex;
         state.commit(fileState.index());
         if (isWhole && !state.boundary().snapshot().agreesWith(fileState)) {
             throw damaged(file, offset, "the file's snapshot does not match the preceding log");
         }
         state.fileState(fileState, (int) offset);
-        isBeginKnown |= fileState.index() == state.baseIndex();
+        isPriorStateKnown |= fileState.index() == state.baseIndex();
     }
 
     /**
@@ -245,11 +247,11 @@ final class RecordReplay {
         }
         if (state.entries().isEmpty() && fileHeader.prevPosition() != RecordStream.NONE) {
             if (fileHeader.format() == Level.FIRST) {
-                throw beginsLate(file, offset, fileHeader.prevIndex());
+                throw missingPrefix(file, offset, fileHeader.prevIndex());
             }
             // Only the rest of the log can show whether the missing prefix was trimmed.
-            isBegunLate = true;
-            state.beginBehind(fileHeader.prevIndex(), fileHeader.prevTerm(), fileHeader.prevTimestampMs());
+            isPrefixMissing = true;
+            state.resetAfter(fileHeader.prevIndex(), fileHeader.prevTerm(), fileHeader.prevTimestampMs());
             lastPosition = fileHeader.prevPosition();
         }
         if (fileHeader.prevPosition() != lastPosition) {
@@ -266,7 +268,7 @@ final class RecordReplay {
         } else if (isVerification) {
             throw damaged(file, offset, "the file index does not match the file's entries");
         } else {
-            isEveryIndexRight = false;
+            isEveryIndexValid = false;
         }
         closed = true;
     }
@@ -280,8 +282,8 @@ final class RecordReplay {
     }
 
     /** Creates the exception for a log whose first files are missing although they were not trimmed. */
-    DamagedLogException beginsLate(final int file, final long offset, final long missingUpTo) {
-        isBeginKnown = false;
+    DamagedLogException missingPrefix(final int file, final long offset, final long missingUpTo) {
+        isPriorStateKnown = false;
         return damaged(
                 file,
                 offset,
@@ -289,13 +291,13 @@ final class RecordReplay {
     }
 
     /** Index of the last entry before the damage, or 0 if the files read are not a valid start of a log. */
-    long soundIndex() {
-        return isBegunLate && !isBeginKnown ? 0 : state.lastIndex();
+    long lastIntactIndex() {
+        return isPrefixMissing && !isPriorStateKnown ? 0 : state.lastIndex();
     }
 
     /** Whether the first file read has a snapshot of the log before it. */
-    boolean isBeginKnown() {
-        return isBeginKnown;
+    boolean isPriorStateKnown() {
+        return isPriorStateKnown;
     }
 
     /** Records that the newest file was applied from its index, which is at the given position. */
@@ -340,8 +342,8 @@ final class RecordReplay {
     }
 
     /** Whether every applied {@code FILE_INDEX} matches its file's entries. */
-    boolean isEveryIndexRight() {
-        return isEveryIndexRight;
+    boolean isEveryIndexValid() {
+        return isEveryIndexValid;
     }
 
     /** The position before which everything was flushed, according to the records read so far. */
@@ -358,6 +360,6 @@ final class RecordReplay {
         return new DamagedLogException(
                 files.name(file) + " at offset " + offset + " is damaged at entry " + nextIndex() + ": " + what,
                 RecordStream.position(file, offset),
-                soundIndex());
+                lastIntactIndex());
     }
 }

@@ -59,14 +59,14 @@ public final class Recovery {
      * Minimum number of files to read. A file after the unread ones must prove that they were flushed, and the newest
      * file may be torn.
      */
-    private static final int FEWEST_READ = 2;
+    private static final int MIN_FILES_READ = 2;
 
     private static final int ALL = Integer.MAX_VALUE;
 
     private final StoredFiles files;
     private final int[] foundNumbers;
     /** Whether the first file resets the log to a snapshot. */
-    private final boolean isBegunAnew;
+    private final boolean isReset;
     /** Numbers of the files before the first gap. */
     private final int[] numbers;
     /** How many of the newest files are read; at least {@link #MIN_FILES_READ}. */
@@ -89,14 +89,14 @@ public final class Recovery {
             final boolean isVerification,
             final boolean isReset,
             final boolean isCut) {
-        if (filesRead < FEWEST_READ) {
+        if (filesRead < MIN_FILES_READ) {
             throw new IllegalArgumentException("filesRead=" + filesRead);
         }
         this.files = files;
         this.foundNumbers = foundNumbers;
         this.filesRead = filesRead;
         this.isVerification = isVerification;
-        this.isBegunAnew = isReset;
+        this.isReset = isReset;
         this.isCut = isCut;
         int together = Math.min(1, foundNumbers.length);
         while (together < foundNumbers.length && foundNumbers[together] == foundNumbers[together - 1] + 1) {
@@ -193,7 +193,7 @@ public final class Recovery {
         if (start.file() > 0) {
             final int[] kept = Arrays.copyOfRange(found, start.file(), found.length);
             final Recovery late =
-                    new Recovery(files, kept, identity, observer, filesRead, false, start.isAnew(), isCut);
+                    new Recovery(files, kept, identity, observer, filesRead, false, start.isReset(), isCut);
             try {
                 final RecoveredLog recovered = late.run();
                 // An empty file after a gap does not prove that the files before the gap were awaiting deletion.
@@ -201,14 +201,14 @@ public final class Recovery {
                     return recovered;
                 }
             } catch (final DamagedLogException e) {
-                if (start.isAnew() || late.isBeginTrimmed(e.position())) {
+                if (start.isReset() || late.isPrefixTrimmed(e.position())) {
                     throw e;
                 }
                 // The start of the log was not trimmed: a file is missing.
             }
         }
         return new Recovery(
-                        files, found, identity, observer, filesRead, false, start.isAnew() && start.file() == 0, isCut)
+                        files, found, identity, observer, filesRead, false, start.isReset() && start.file() == 0, isCut)
                 .run();
     }
 
@@ -216,16 +216,16 @@ public final class Recovery {
      * Whether the log itself shows that the entries before its first file are trimmed. If its tail was lost, the trim
      * entry may have been in that tail.
      */
-    private boolean isBeginTrimmed() {
+    private boolean isPrefixTrimmed() {
         final LogState state = replay.state();
-        return replay.isBeginKnown()
+        return replay.isPriorStateKnown()
                 && (isCut || state.hasLostEntries() || state.trimmedBefore().value() > state.baseIndex());
     }
 
     /** Like {@link #isPrefixTrimmed()}, for a damaged log, where the trim entry may come after the damage. */
-    private boolean isBeginTrimmed(final long damage) {
-        if (!replay.isBeginKnown() || isBeginTrimmed()) {
-            return replay.isBeginKnown();
+    private boolean isPrefixTrimmed(final long damage) {
+        if (!replay.isPriorStateKnown() || isPrefixTrimmed()) {
+            return replay.isPriorStateKnown();
         }
         for (final int number : numbers) {
             if (number >= RecordStream.file(damage) && isTrimmedIn(number)) {
@@ -256,7 +256,7 @@ public final class Recovery {
         try {
             return read();
         } catch (final DamagedLogException e) {
-            final boolean isStartValid = replay.state().baseIndex() == 0 || isBegunAnew || isBeginTrimmed(e.position());
+            final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
             throw isStartValid ? e : new DamagedLogException(e.getMessage(), e.position(), 0);
         }
     }
@@ -279,8 +279,8 @@ public final class Recovery {
                     RecordStream.position(next, 0),
                     state.lastIndex());
         }
-        if (state.baseIndex() > 0 && !isVerification && !isBegunAnew && !isBeginTrimmed()) {
-            throw replay.beginsLate(numbers[0], 0, state.baseIndex());
+        if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixTrimmed()) {
+            throw replay.missingPrefix(numbers[0], 0, state.baseIndex());
         }
         final int trimmed = isVerification ? 0 : state.dropTrimmed();
         final int kept = numbers.length - tornTail.filesToDelete().length - trimmed;
@@ -294,7 +294,7 @@ public final class Recovery {
                 tornTail.cutOffset(),
                 tornTail.filesToDelete(),
                 replay.flushedBefore(),
-                replay.isEveryIndexRight(),
+                replay.isEveryIndexValid(),
                 new RecoveryReport(
                         kept,
                         Math.max(0, unread - trimmed),
@@ -347,8 +347,8 @@ public final class Recovery {
                 if (first
                         && file > 0
                         && stored.isHeader(scan.record())
-                        && stored.fileHeader().beginsAnew()) {
-                    return tearAnew(file, scan);
+                        && stored.fileHeader().resetsLog()) {
+                    return dropTornReset(file, scan);
                 }
                 if (first) {
                     replay.checkFileHeader(number, offset, scan.record());
@@ -405,8 +405,8 @@ public final class Recovery {
      *
      * @return false, for {@link #replay}
      */
-    private boolean tearAnew(final int file, final StoredFiles.Scan scan) {
-        if (LogStart.beginsAnew(files, numbers[file], stored)) {
+    private boolean dropTornReset(final int file, final StoredFiles.Scan scan) {
+        if (LogStart.resetsLog(files, numbers[file], stored)) {
             // The search of the newest files missed this reset. A full read finds it.
             throw replay.damaged(numbers[file], 0, "the log is reset to a snapshot there");
         }

@@ -17,7 +17,7 @@ import io.quorumlog.state.FileStateRecord;
  */
 public final class Salvage {
     private final StoredFiles files;
-    private final SupersededEntries supersedings = new SupersededEntries();
+    private final SupersededEntries truncations = new SupersededEntries();
     private final LogRecord record = new LogRecord();
     private final Crc32c crc = new Crc32c();
     private final FileHeaderRecord header = new FileHeaderRecord();
@@ -55,7 +55,7 @@ public final class Salvage {
     private void visit(final long from, final long to, final Visitor visitor) {
         readAll((position, index) -> {
             if (index <= last) {
-                supersedings.add(position, index);
+                truncations.add(position, index);
             }
             last = index;
         });
@@ -66,7 +66,7 @@ public final class Salvage {
             }
             last = index;
             if (index >= from && index <= to) {
-                visitor.onEntry(record, supersedings.isSuperseded(position, index));
+                visitor.onEntry(record, truncations.isSuperseded(position, index));
             }
         });
     }
@@ -105,7 +105,7 @@ public final class Salvage {
                         ? record.buffer().getLong(LogRecord.HEADER_LENGTH, LITTLE_ENDIAN)
                         : 0;
             case RecordKind.FILE_HEADER ->
-                header.wrap(record.buffer()).isWellFormed() && header.beginsAnew() ? header.prevIndex() + 1 : 0;
+                header.wrap(record.buffer()).isWellFormed() && header.resetsLog() ? header.prevIndex() + 1 : 0;
             case RecordKind.FILE_STATE ->
                 fileState.wrap(record.buffer()).isWellFormed() ? fileState.trimmedBefore() : 0;
             default -> 0;

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  */
 public interface StoredFiles {
     /** Name of the flush marker file, which holds {@link #flushedBefore()}, for messages. */
-    String NOTE_NAME = "FLUSHED";
+    String FLUSH_MARKER_NAME = "FLUSHED";
 
     /** The files' numbers, ascending. */
     int[] numbers();

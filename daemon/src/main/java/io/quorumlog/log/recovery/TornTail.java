@@ -41,7 +41,7 @@ final class TornTail {
         checkFlushed(hole, what, evidence.inRestOf(number, scan, scan.resync(offset), hole));
         final long tornBytes = Math.max(0, scan.offset() - offset);
         checkFlushed(hole, what, evidence.inFiles(numbers, file + 1, hole));
-        checkFlushed(hole, what, evidence.inNote(hole));
+        checkFlushed(hole, what, evidence.inFlushMarker(hole));
         checkForeign(file, first);
         drop(
                 file,
@@ -56,7 +56,7 @@ final class TornTail {
         final String what = "the file ends there";
         final long hole = RecordStream.position(numbers[file], offset);
         checkFlushed(hole, what, evidence.inFiles(numbers, file + 1, hole));
-        checkFlushed(hole, what, evidence.inNote(hole));
+        checkFlushed(hole, what, evidence.inFlushMarker(hole));
         checkForeign(file, empty);
         drop(
                 file,
@@ -69,7 +69,7 @@ final class TornTail {
     /** Checks the clean end of the log's last file, and drops the file if it is empty. */
     void endLog(final int file, final long offset, final boolean empty) {
         final long hole = RecordStream.position(numbers[file], offset);
-        checkFlushed(hole, "the log ends there", evidence.inNote(hole));
+        checkFlushed(hole, "the log ends there", evidence.inFlushMarker(hole));
         checkForeign(file, empty);
         if (empty) {
             drop(file, offset, true, "empty file " + files.name(numbers[file]) + " dropped");
@@ -85,7 +85,7 @@ final class TornTail {
                             + "; "
                             + witness + " shows that it had been flushed",
                     hole,
-                    replay.soundIndex());
+                    replay.lastIntactIndex());
         }
     }
 

@@ -65,7 +65,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     /** Bytes received since the last check by {@link #isTooSlow}. */
     private long arrivedBytes;
     /** Consecutive checks that found too few {@link #arrivedBytes} for the same request. */
-    private int slowLooks;
+    private int slowChecks;
 
     private long lingerDeadlineNs;
 
@@ -95,7 +95,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
 
     void begin(final Sessions sessions) {
         final SocketAddress remote = Sockets.remote(channel);
-        final X509Certificate certificate = wire().certificate();
+        final X509Certificate certificate = transport().certificate();
         certificateName = certificate == null ? null : CertificateNames.identity(certificate);
         session =
                 sessions.open(this, new ClientInfo(Sockets.describe(remote), Sockets.isLocal(remote), certificateName));
@@ -109,9 +109,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             return;
         }
         if (isReady(SelectionKey.OP_WRITE)) {
-            socketTakesMore();
+            onWritable();
         }
-        if (isReady(SelectionKey.OP_READ) || wire().mayHoldBytes()) {
+        if (isReady(SelectionKey.OP_READ) || transport().mayHoldBytes()) {
             if (isLingering) {
                 discardInput();
             } else {
@@ -144,7 +144,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                 onInputEnd();
                 return;
             }
-            if (count < room && !wire().mayHoldBytes() || clients.isTurnOver()) {
+            if (count < room && !transport().mayHoldBytes() || clients.isTimeBudgetSpent()) {
                 return;
             }
         }
@@ -273,7 +273,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                 return;
             }
             chunk.head += consumed;
-            slowLooks = 0;
+            slowChecks = 0;
             lastMovedNs = clients.nowNs();
         }
     }
@@ -369,7 +369,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     void onMemory() {
         waitsForMemory = false;
         hasWaitedForMemory = true;
-        slowLooks = 0;
+        slowChecks = 0;
         lastMovedNs = clients.nowNs();
         if (isOpen()) {
             settle();
@@ -400,8 +400,8 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     /** Whether the client must authenticate and has not done so within the grace period. */
-    boolean staysStranger(final long nowNs) {
-        return session.isUnauthenticated() && nowNs - begunNs >= NetLimits.NEWCOMER_NS;
+    boolean isAuthenticationOverdue(final long nowNs) {
+        return session.isUnauthenticated() && nowNs - begunNs >= NetLimits.NEW_CLIENT_GRACE_NS;
     }
 
     boolean holdsFrom(final BufferPool pool) {
@@ -433,18 +433,18 @@ public final class ClientConnection extends Connection implements ReplyOutput {
 
     /** Counts checks rather than elapsed time, so that a pause of this process does not count against the client. */
     private boolean isTooSlow() {
-        slowLooks = arrivedBytes < NetLimits.LEAST_BYTES_PER_CHECK ? slowLooks + 1 : 0;
+        slowChecks = arrivedBytes < NetLimits.LEAST_BYTES_PER_CHECK ? slowChecks + 1 : 0;
         arrivedBytes = 0;
-        return slowLooks >= NetLimits.MAX_SLOW_CHECKS;
+        return slowChecks >= NetLimits.MAX_SLOW_CHECKS;
     }
 
     @Override
     public void cutOff(final boolean isUrgent) {
         if (isUrgent) {
-            clients.logForeign(this, "reading entries that must be deleted now because disk space is low");
+            clients.logClosed(this, "reading entries that must be deleted now because disk space is low");
             close();
         } else if (!output.isEmpty() && clients.nowNs() - lastMovedNs >= NetLimits.STALLED_INPUT_NS) {
-            clients.logForeign(this, "stopped reading a reply whose entries are due for deletion");
+            clients.logClosed(this, "stopped reading a reply whose entries are due for deletion");
             close();
         }
     }
@@ -476,22 +476,22 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             isFinished = true;
             releaseHeld();
             if (session.isHttp()) {
-                clients.logForeign(this, "HTTP is not supported on this port");
+                clients.logClosed(this, "HTTP is not supported on this port");
             } else if (session.isTlsHello()) {
-                clients.logForeign(this, "the client started TLS on a plaintext connection; see tls-clients");
+                clients.logClosed(this, "the client started TLS on a plaintext connection; see tls-clients");
             } else if (session.isProxied()) {
-                clients.logForeign(this, "the PROXY protocol is not supported; turn it off for this port");
+                clients.logClosed(this, "the PROXY protocol is not supported; turn it off for this port");
             }
         }
         final boolean mayRead = mayRead();
         interestIn(SelectionKey.OP_READ, mayRead);
-        if (isFinished && output.isEmpty() && !wire().hasUnwritten()) {
+        if (isFinished && output.isEmpty() && !transport().hasUnwritten()) {
             end();
-        } else if (mayRead && wire().mayHoldBytes()) {
+        } else if (mayRead && transport().mayHoldBytes()) {
             clients.addReady(this);
         }
-        if (wire().isEncrypted() && isOpen()) {
-            clients.heap().count(heapShare, wire().bufferBytes(), session.isUnauthenticated());
+        if (transport().isEncrypted() && isOpen()) {
+            clients.heap().count(heapShare, transport().bufferBytes(), session.isUnauthenticated());
             clients.relieveHeap();
         }
     }
@@ -504,7 +504,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             return;
         }
         try {
-            wire().shutdownOutput();
+            transport().shutdownOutput();
         } catch (IOException e) {
             close();
             return;

@@ -43,7 +43,7 @@ public final class ClientConnections {
     private final BufferPool largeInputs;
     private final BufferPool outputs;
     private final ClientHeap heap = new ClientHeap(Runtime.getRuntime().maxMemory());
-    private final DeadClientDetector vanished;
+    private final DeadClientDetector deadClientDetector;
     private final NanoClock clock;
     private final Chunk sharedInput = new Chunk(NetLimits.SHARED_INPUT_BYTES);
     /** Separate from {@link #waitingForSmall}, because a small request must not wait for a large one. */
@@ -57,12 +57,12 @@ public final class ClientConnections {
     private final ArrayDeque<ClientConnection> resumed = new ArrayDeque<>();
 
     private final ArrayDeque<ClientConnection> lingering = new ArrayDeque<>();
-    private final LogRateLimiter foreign = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(5));
+    private final LogRateLimiter closeLogLimiter = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(5));
     private final LogRateLimiter unknownCertificates = new LogRateLimiter(10, TimeUnit.SECONDS.toNanos(5));
 
     private ClientConnection[] all = new ClientConnection[64];
     private int count;
-    private int readBytes = NetLimits.CLIENT_READ_BYTES_PER_TURN;
+    private int readBytes = NetLimits.CLIENT_READ_BYTES_PER_ITERATION;
     /**
      * Bytes requested by the connection that most recently joined {@link #waitingToLookAhead}. The value stands in for
      * the whole queue; each connection checks its own need when it is woken.
@@ -72,7 +72,7 @@ public final class ClientConnections {
     private Sessions sessions;
     private long nowNs;
     private long stallCheckNs;
-    private long turnEndNs;
+    private long budgetEndNs;
 
     /**
      * @param memory the limits on the buffers of all clients together
@@ -86,7 +86,7 @@ public final class ClientConnections {
             final NanoClock clock) {
         this.selector = selector;
         this.writes = writes;
-        this.vanished = deadClientDetector;
+        this.deadClientDetector = deadClientDetector;
         this.clock = clock;
         this.smallInputs = new BufferPool(memory.smallInputBytes(), NetLimits.CACHED_BYTES / 2);
         this.largeInputs = new BufferPool(memory.largeInputBytes(), NetLimits.CACHED_BYTES / 2);
@@ -109,11 +109,11 @@ public final class ClientConnections {
     }
 
     /** Takes over a client from the {@link TlsHandshaker}, or logs its failure. */
-    public void onPassed(final TlsHandshaker.Passed result) {
-        if (result.wire() != null) {
-            begin(result.socket(), result.wire());
+    public void onTlsResult(final TlsHandshaker.Result result) {
+        if (result.transport() != null) {
+            begin(result.socket(), result.transport());
         } else if (result.failure() != null) {
-            logForeign(result.address(), result.failure());
+            logClosed(result.address(), result.failure());
         }
     }
 
@@ -163,9 +163,9 @@ public final class ClientConnections {
 
     private int resume() {
         final int due = resumed.size();
-        turnEndNs = due == 0 ? 0 : clock.nanoTime() + NetLimits.RESUMED_NS_PER_TURN;
+        budgetEndNs = due == 0 ? 0 : clock.nanoTime() + NetLimits.RESUMED_NS_PER_ITERATION;
         for (int i = 0; i < due; i++) {
-            if (i > 0 && isTurnOver()) {
+            if (i > 0 && isTimeBudgetSpent()) {
                 return i;
             }
             resumed.pollFirst().onResumed(nowNs);
@@ -175,10 +175,10 @@ public final class ClientConnections {
 
     private int readReady() {
         final int due = ready.size();
-        shareTurn(due);
-        turnEndNs = due == 0 ? 0 : clock.nanoTime() + NetLimits.READY_NS_PER_TURN;
+        divideReadBudget(due);
+        budgetEndNs = due == 0 ? 0 : clock.nanoTime() + NetLimits.READY_NS_PER_ITERATION;
         for (int i = 0; i < due; i++) {
-            if (i > 0 && isTurnOver()) {
+            if (i > 0 && isTimeBudgetSpent()) {
                 return i;
             }
             final ClientConnection connection = ready.pollFirst();
@@ -193,15 +193,16 @@ public final class ClientConnections {
     }
 
     /** Whether the group of connections being served has used up its time budget. */
-    boolean isTurnOver() {
-        return clock.nanoTime() - turnEndNs >= 0;
+    boolean isTimeBudgetSpent() {
+        return clock.nanoTime() - budgetEndNs >= 0;
     }
 
-    private void shareTurn(final int readyCount) {
+    private void divideReadBudget(final int readyCount) {
         readBytes = Math.max(
-                NetLimits.LEAST_CLIENT_READ_BYTES_PER_TURN,
+                NetLimits.LEAST_CLIENT_READ_BYTES_PER_ITERATION,
                 Math.min(
-                        NetLimits.CLIENT_READ_BYTES_PER_TURN, NetLimits.READ_BYTES_PER_TURN / Math.max(1, readyCount)));
+                        NetLimits.CLIENT_READ_BYTES_PER_ITERATION,
+                        NetLimits.READ_BYTES_PER_ITERATION / Math.max(1, readyCount)));
     }
 
     /** Returns the bytes that one connection may read in this iteration. */
@@ -214,7 +215,7 @@ public final class ClientConnections {
      * closes stalled clients that hold memory for which others are waiting.
      */
     public void fireTimers() {
-        closeVanished(vanished.fireTimers(nowNs, count > 0));
+        closeDeadClients(deadClientDetector.fireTimers(nowNs, count > 0));
         while (mayAnybodyLookAhead()) {
             waitingToLookAhead.pollFirst().onMemoryToLookAhead();
         }
@@ -238,7 +239,7 @@ public final class ClientConnections {
         if (mayAnybodyLookAhead()) {
             return 0;
         }
-        long waitNs = vanished.waitNs(now, count > 0);
+        long waitNs = deadClientDetector.waitNs(now, count > 0);
         if (!lingering.isEmpty()) {
             waitNs = Math.min(waitNs, lingering.peekFirst().lingerDeadlineNs() - now);
         }
@@ -307,11 +308,11 @@ public final class ClientConnections {
         }
     }
 
-    private void closeVanished(final Set<InetSocketAddress> remotes) {
+    private void closeDeadClients(final Set<InetSocketAddress> remotes) {
         for (int i = count - 1; i >= 0 && !remotes.isEmpty(); i--) {
             final ClientConnection connection = all[i];
             if (remotes.contains(Sockets.remote(connection.channel))) {
-                logForeign(connection, "unreachable: no response for more than a minute");
+                logClosed(connection, "unreachable: no response for more than a minute");
                 connection.close();
             }
         }
@@ -323,7 +324,7 @@ public final class ClientConnections {
             final boolean wanted =
                     connection.holdsFrom(largeInputs) ? !waitingForLarge.isEmpty() : !waitingForSmall.isEmpty();
             if (wanted && connection.hasStalled(nowNs)) {
-                logForeign(connection, "too slow, and holding memory that other clients are waiting for");
+                logClosed(connection, "too slow, and holding memory that other clients are waiting for");
                 connection.close();
             }
         }
@@ -334,12 +335,12 @@ public final class ClientConnections {
      *
      * @return the number of connections closed
      */
-    public int closeStrangers(final int most) {
+    public int closeUnauthenticated(final int most) {
         int closed = 0;
         for (int i = count - 1; i >= 0 && closed < most; i--) {
             final ClientConnection connection = all[i];
-            if (connection.staysStranger(nowNs)) {
-                logForeign(connection, "not authenticated, and new clients are waiting to connect");
+            if (connection.isAuthenticationOverdue(nowNs)) {
+                logClosed(connection, "not authenticated, and new clients are waiting to connect");
                 connection.close();
                 closed++;
             }
@@ -352,12 +353,12 @@ public final class ClientConnections {
         while (heap.isOverfull()) {
             ClientConnection longestStalled = null;
             for (int i = 0; i < count; i++) {
-                if (heap.mayGo(all[i].heapShare)
+                if (heap.isEvictable(all[i].heapShare)
                         && (longestStalled == null || all[i].lastMovedNs() - longestStalled.lastMovedNs() < 0)) {
                     longestStalled = all[i];
                 }
             }
-            logForeign(longestStalled, "too many stalled or unauthenticated TLS connections; increase -Xmx");
+            logClosed(longestStalled, "too many stalled or unauthenticated TLS connections; increase -Xmx");
             longestStalled.close();
         }
     }
@@ -483,13 +484,13 @@ public final class ClientConnections {
         }
     }
 
-    void logForeign(final ClientConnection connection, final String what) {
-        logForeign(Sockets.remoteAddress(connection.channel), what);
+    void logClosed(final ClientConnection connection, final String what) {
+        logClosed(Sockets.remoteAddress(connection.channel), what);
     }
 
-    private void logForeign(final String address, final String what) {
-        if (foreign.permits(nowNs)) {
-            LOG.warn("port=client from={} closed=\"{}\"{}", address, what, foreign.omitted());
+    private void logClosed(final String address, final String what) {
+        if (closeLogLimiter.permits(nowNs)) {
+            LOG.warn("port=client from={} closed=\"{}\"{}", address, what, closeLogLimiter.omitted());
         }
     }
 

@@ -25,7 +25,7 @@ public final class ClientHeap {
     static final class Share {
         private final int lastingBytes;
         private int stuckBytes;
-        private boolean isStranger;
+        private boolean isUnauthenticated;
 
         private Share(final int lastingBytes) {
             this.lastingBytes = lastingBytes;
@@ -36,7 +36,7 @@ public final class ClientHeap {
     private final long mostBytes;
     private long lastingBytes;
     private long stuckBytes;
-    private long strangersBytes;
+    private long unauthenticatedBytes;
 
     /** @param heapBytes the JVM's maximum heap size */
     ClientHeap(final long heapBytes) {
@@ -69,7 +69,7 @@ public final class ClientHeap {
     void count(final Share share, final int recordBytes, final boolean isUnauthenticated) {
         add(share, -1);
         share.stuckBytes = recordBytes + (isUnauthenticated ? UNSEEN_BYTES : 0);
-        share.isStranger = isUnauthenticated;
+        share.isUnauthenticated = isUnauthenticated;
         add(share, 1);
     }
 
@@ -80,7 +80,7 @@ public final class ClientHeap {
 
     private void add(final Share share, final int sign) {
         stuckBytes += (long) sign * share.stuckBytes;
-        strangersBytes += share.isStranger ? (long) sign * share.stuckBytes : 0;
+        unauthenticatedBytes += share.isUnauthenticated ? (long) sign * share.stuckBytes : 0;
     }
 
     /** Whether a connection must be closed. */
@@ -93,7 +93,7 @@ public final class ClientHeap {
      * cannot displace authenticated ones. They may keep an eighth of the limit, so that stalled authenticated clients
      * cannot prevent others from authenticating.
      */
-    boolean mayGo(final Share share) {
-        return share.stuckBytes > 0 && share.isStranger == strangersBytes > mostBytes / 8;
+    boolean isEvictable(final Share share) {
+        return share.stuckBytes > 0 && share.isUnauthenticated == unauthenticatedBytes > mostBytes / 8;
     }
 }

@@ -27,8 +27,8 @@ public final class DeadClientDetector implements Runnable {
     private final Executor executor;
     private final LongSupplier nanoClock;
     private final Runnable wakeup;
-    private long nextLookNs;
-    private boolean isLooking;
+    private long nextScanNs;
+    private boolean isScanning;
     /** Set by the background thread and consumed by the loop thread. */
     private volatile Set<InetSocketAddress> found;
     /** Clients that were unresponsive in the last scan. Background thread only. */
@@ -46,7 +46,7 @@ public final class DeadClientDetector implements Runnable {
         this.executor = executor;
         this.nanoClock = nanoClock;
         this.wakeup = wakeup;
-        nextLookNs = nanoClock.getAsLong() + NetLimits.VANISHED_LOOK_NS;
+        nextScanNs = nanoClock.getAsLong() + NetLimits.DEAD_CLIENT_SCAN_NS;
     }
 
     /**
@@ -57,12 +57,12 @@ public final class DeadClientDetector implements Runnable {
         final Set<InetSocketAddress> result = found;
         if (result != null) {
             found = null;
-            isLooking = false;
+            isScanning = false;
         }
-        if (!isLooking && nowNs - nextLookNs >= 0) {
-            nextLookNs = nowNs + NetLimits.VANISHED_LOOK_NS;
+        if (!isScanning && nowNs - nextScanNs >= 0) {
+            nextScanNs = nowNs + NetLimits.DEAD_CLIENT_SCAN_NS;
             if (hasClients) {
-                isLooking = true;
+                isScanning = true;
                 executor.execute(this);
             }
         }
@@ -71,14 +71,14 @@ public final class DeadClientDetector implements Runnable {
 
     /** Returns the time until the next timer is due. */
     long waitNs(final long nowNs, final boolean hasClients) {
-        return hasClients && !isLooking ? Math.max(0, nextLookNs - nowNs) : Long.MAX_VALUE;
+        return hasClients && !isScanning ? Math.max(0, nextScanNs - nowNs) : Long.MAX_VALUE;
     }
 
     @Override
     public void run() {
         Set<InetSocketAddress> dead = NONE;
         try {
-            dead = look(nanoClock.getAsLong());
+            dead = scan(nanoClock.getAsLong());
         } catch (IOException | RuntimeException e) {
             silent.clear(); // The table is unreadable. Dead clients are detected when the kernel gives up.
         } finally {
@@ -87,14 +87,14 @@ public final class DeadClientDetector implements Runnable {
         }
     }
 
-    private Set<InetSocketAddress> look(final long nowNs) throws IOException {
+    private Set<InetSocketAddress> scan(final long nowNs) throws IOException {
         final Map<InetSocketAddress, Silence> before = silent;
         final Map<InetSocketAddress, Silence> now = new HashMap<>();
         final Set<InetSocketAddress> dead = new HashSet<>();
         table.forUnanswered(localPort, (remote, isRetransmitted, unanswered) -> {
             // Ordinary packet loss causes a few retransmissions. A zero-window probe is repeated only after up to two
             // minutes, so the first unanswered probe already counts.
-            if (isRetransmitted && unanswered < NetLimits.VANISHED_RETRANSMISSIONS) {
+            if (isRetransmitted && unanswered < NetLimits.DEAD_CLIENT_RETRANSMISSIONS) {
                 return;
             }
             final Silence earlier = before.get(remote);
@@ -102,7 +102,7 @@ public final class DeadClientDetector implements Runnable {
             final boolean isStillSilent = earlier != null && unanswered >= earlier.unanswered;
             final Silence silence = new Silence(isStillSilent ? earlier.sinceNs : nowNs, unanswered);
             now.put(remote, silence);
-            if (nowNs - silence.sinceNs >= NetLimits.VANISHED_SILENCE_NS) {
+            if (nowNs - silence.sinceNs >= NetLimits.DEAD_CLIENT_SILENCE_NS) {
                 dead.add(remote);
             }
         });

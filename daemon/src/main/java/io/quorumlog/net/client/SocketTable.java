@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  */
 public final class SocketTable {
     private static final List<Path> SYSTEM = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
+    private static final Pattern WHITESPACE = Pattern.compile("\\s+");
     private static final String ESTABLISHED = "01";
     private static final String RETRANSMITTING = "01";
     private static final String PROBING_CLOSED_WINDOW = "04";
@@ -54,7 +54,7 @@ public final class SocketTable {
             try (BufferedReader lines = Files.newBufferedReader(file, StandardCharsets.US_ASCII)) {
                 lines.readLine(); // skip the header
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    visit(BLANKS.split(line.strip()), localPort, visitor);
+                    visit(WHITESPACE.split(line.strip()), localPort, visitor);
                 }
             } catch (NoSuchFileException e) {
                 continue; // not Linux, or no IPv6

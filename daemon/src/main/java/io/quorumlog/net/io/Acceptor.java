@@ -22,9 +22,9 @@ public final class Acceptor implements SelectionHandler {
     private final String purpose;
     private final ServerSocketChannel server;
     private final Consumer<SocketChannel> accepted;
-    private final Supplier<String> lack;
+    private final Supplier<String> missingResource;
     private final Runnable makeRoom;
-    private final int acceptsPerTurn;
+    private final int acceptsPerIteration;
     private final SelectionKey key;
     private final LogRateLimiter throttle = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(1));
     private boolean isPaused;
@@ -48,8 +48,8 @@ public final class Acceptor implements SelectionHandler {
         this.purpose = purpose;
         this.server = server;
         this.accepted = accepted;
-        this.acceptsPerTurn = acceptsPerIteration;
-        this.lack = missingResource;
+        this.acceptsPerIteration = acceptsPerIteration;
+        this.missingResource = missingResource;
         this.makeRoom = makeRoom;
         this.key = server.register(selector, SelectionKey.OP_ACCEPT, this);
     }
@@ -59,8 +59,8 @@ public final class Acceptor implements SelectionHandler {
         if (!server.isOpen()) {
             return;
         }
-        for (int i = 0; i < acceptsPerTurn; i++) {
-            final String lacking = lack.get();
+        for (int i = 0; i < acceptsPerIteration; i++) {
+            final String lacking = missingResource.get();
             if (lacking != null) {
                 // Only on the first pass is a connection known to be waiting. Otherwise the next select will tell.
                 if (i == 0) {

@@ -14,7 +14,7 @@ import java.nio.channels.SocketChannel;
 public abstract class Connection implements SelectionHandler {
     public final SocketChannel channel;
     public final OutputBuffer output;
-    private Transport wire;
+    private Transport transport;
     private final PendingWrites writes;
     private SelectionKey key;
     private int interest;
@@ -23,9 +23,12 @@ public abstract class Connection implements SelectionHandler {
     private boolean isSocketFull;
 
     public Connection(
-            final SocketChannel channel, final Transport transport, final OutputBuffer output, final PendingWrites writes) {
+            final SocketChannel channel,
+            final Transport transport,
+            final OutputBuffer output,
+            final PendingWrites writes) {
         this.channel = channel;
-        this.wire = transport;
+        this.transport = transport;
         this.output = output;
         this.writes = writes;
     }
@@ -39,13 +42,13 @@ public abstract class Connection implements SelectionHandler {
         return open;
     }
 
-    public final Transport wire() {
-        return wire;
+    public final Transport transport() {
+        return transport;
     }
 
     /** Switches the connection to TLS. Must be called before any byte has passed through the previous transport. */
-    public final void wire(final Transport encrypted) {
-        wire = encrypted;
+    public final void transport(final Transport encrypted) {
+        transport = encrypted;
     }
 
     public final boolean isReady(final int operation) {
@@ -67,8 +70,8 @@ public abstract class Connection implements SelectionHandler {
      * @return the number of bytes read, which may be 0; -1 at the end of the stream
      */
     public final int read(final ByteBuffer space) throws IOException {
-        final int count = wire.read(space);
-        if (wire.hasUnwritten()) {
+        final int count = transport.read(space);
+        if (transport.hasUnwritten()) {
             outputQueued(); // TLS responds on its own to a key update from the remote end.
         }
         return count;
@@ -83,7 +86,7 @@ public abstract class Connection implements SelectionHandler {
     }
 
     /** Must be called when the socket becomes writable again. */
-    public final void socketTakesMore() {
+    public final void onWritable() {
         if (isSocketFull) {
             isSocketFull = false;
             outputQueued();
@@ -97,7 +100,7 @@ public abstract class Connection implements SelectionHandler {
             return;
         }
         try {
-            isSocketFull = !wire.write(output, gather);
+            isSocketFull = !transport.write(output, gather);
             interestIn(SelectionKey.OP_WRITE, isSocketFull);
             onWritten();
         } catch (IOException | ProtocolException e) {
@@ -113,7 +116,7 @@ public abstract class Connection implements SelectionHandler {
         if (open) {
             open = false;
             output.release();
-            wire.close();
+            transport.close();
         }
     }
 }

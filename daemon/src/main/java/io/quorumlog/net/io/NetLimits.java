@@ -10,13 +10,13 @@ public final class NetLimits {
     public static final int ACCEPT_BACKLOG = 4096;
 
     /** Clients accepted per loop iteration, so that a connection flood does not delay established connections. */
-    public static final int ACCEPTS_PER_TURN = 64;
+    public static final int ACCEPTS_PER_ITERATION = 64;
 
     /**
      * How long a client has to send its first bytes, and to authenticate, while new clients are waiting for capacity.
      * This is shorter than the Java client's call timeout.
      */
-    public static final long NEWCOMER_NS = TimeUnit.SECONDS.toNanos(3);
+    public static final long NEW_CLIENT_GRACE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** The pause after a failed accept (out of file descriptors), which keeps the loop from spinning. */
     static final long ACCEPT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -29,14 +29,14 @@ public final class NetLimits {
     static final int KEEP_ALIVE_PROBES = 6;
 
     /** Interval between scans of the kernel's socket table for dead clients. A scan takes a millisecond or more. */
-    public static final long VANISHED_LOOK_NS = TimeUnit.SECONDS.toNanos(20);
+    public static final long DEAD_CLIENT_SCAN_NS = TimeUnit.SECONDS.toNanos(20);
     /** A client is considered silent after this many consecutive retransmissions, which take a second or two. */
-    public static final int VANISHED_RETRANSMISSIONS = 3;
+    public static final int DEAD_CLIENT_RETRANSMISSIONS = 3;
     /** A client is considered dead after it has been silent in every scan for this long. */
-    public static final long VANISHED_SILENCE_NS = TimeUnit.SECONDS.toNanos(80);
+    public static final long DEAD_CLIENT_SILENCE_NS = TimeUnit.SECONDS.toNanos(80);
 
     /** A dead client must be detected within this time. */
-    private static final int VANISHED_SECONDS = 180;
+    private static final int DEAD_CLIENT_DETECTION_SECONDS = 180;
 
     /**
      * Size of the shared input buffer, which holds one read plus the client's previously unconsumed bytes. The longest
@@ -60,40 +60,40 @@ public final class NetLimits {
     public static final int LOOK_AHEAD_BYTES = 1024 * 1024;
 
     /** Maximum bytes read from one client per iteration, before the other clients are served. */
-    public static final int CLIENT_READ_BYTES_PER_TURN = 256 * 1024;
+    public static final int CLIENT_READ_BYTES_PER_ITERATION = 256 * 1024;
 
     /**
      * Time per iteration for reading from clients; the remaining clients wait for the next iteration. An iteration must
      * stay short compared with the heartbeat interval, however slow the CPU is.
      */
-    public static final long READY_NS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(5);
+    public static final long READY_NS_PER_ITERATION = TimeUnit.MILLISECONDS.toNanos(5);
 
     /**
      * Time per iteration for connections that can make progress without new input. These are mostly clients that read
      * old entries: they always have more work, and every append waits for three such iterations.
      */
-    public static final long RESUMED_NS_PER_TURN = TimeUnit.MILLISECONDS.toNanos(1);
+    public static final long RESUMED_NS_PER_ITERATION = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
      * Bytes read from all clients per iteration. Processing them takes a few milliseconds, during which heartbeats and
      * short requests wait.
      */
-    public static final int READ_BYTES_PER_TURN = 4 * 1024 * 1024;
+    public static final int READ_BYTES_PER_ITERATION = 4 * 1024 * 1024;
 
     /**
      * Minimum read budget per client and iteration, however many clients are ready. With less, socket overhead would
      * dominate the iteration.
      */
-    public static final int LEAST_CLIENT_READ_BYTES_PER_TURN = 16 * 1024;
+    public static final int LEAST_CLIENT_READ_BYTES_PER_ITERATION = 16 * 1024;
 
     /**
      * Bytes read from one peer per iteration. A leader's batch may take several iterations, because heartbeats must not
      * wait for all of it.
      */
-    public static final int PEER_READ_BYTES_PER_TURN = 1024 * 1024;
+    public static final int PEER_READ_BYTES_PER_ITERATION = 1024 * 1024;
 
     /** Bytes written to one socket per iteration. */
-    static final int WRITE_BYTES_PER_TURN = 1024 * 1024;
+    static final int WRITE_BYTES_PER_ITERATION = 1024 * 1024;
 
     /** Maximum number of buffers in one gathering write. */
     public static final int BUFFERS_PER_WRITE = 16;
@@ -170,7 +170,7 @@ public final class NetLimits {
     public static final int PEER_READ_AHEAD_BYTES = 256 * 1024;
 
     /** Maximum number of connections on the peer port that have not identified themselves, descriptors permitting. */
-    public static final int MAX_STRANGERS = 64;
+    public static final int MAX_UNIDENTIFIED_PEERS = 64;
     /** Maximum size of a peer connection's first frame: a handshake, with room for future versions. */
     public static final int MAX_HANDSHAKE_BYTES = 1024;
     /** Timeout for connecting to a peer, and separately for the peer handshake. */
@@ -202,10 +202,12 @@ public final class NetLimits {
 
     static {
         check(
-                KEEP_ALIVE_IDLE_SECONDS + KEEP_ALIVE_INTERVAL_SECONDS * KEEP_ALIVE_PROBES < VANISHED_SECONDS,
+                KEEP_ALIVE_IDLE_SECONDS + KEEP_ALIVE_INTERVAL_SECONDS * KEEP_ALIVE_PROBES
+                        < DEAD_CLIENT_DETECTION_SECONDS,
                 "a vanished client is found too late");
         check(
-                VANISHED_SILENCE_NS + 3 * VANISHED_LOOK_NS < TimeUnit.SECONDS.toNanos(VANISHED_SECONDS),
+                DEAD_CLIENT_SILENCE_NS + 3 * DEAD_CLIENT_SCAN_NS
+                        < TimeUnit.SECONDS.toNanos(DEAD_CLIENT_DETECTION_SECONDS),
                 "a vanished client that was sent to is found too late");
         check(ReplyOutput.MAX_CLAIM_BYTES <= LARGEST_OUTPUT_CHUNK_BYTES, "a claim does not fit a chunk");
         check(

@@ -95,7 +95,7 @@ public final class OutputBuffer {
      */
     boolean writeTo(final GatheringByteChannel channel, final ByteBuffer[] gather) throws IOException {
         long written = 0;
-        while (queuedBytes > 0 && written < NetLimits.WRITE_BYTES_PER_TURN) {
+        while (queuedBytes > 0 && written < NetLimits.WRITE_BYTES_PER_ITERATION) {
             int count = 0;
             long offered = 0;
             for (Chunk chunk = first; chunk != null && count < gather.length; chunk = chunk.next) {

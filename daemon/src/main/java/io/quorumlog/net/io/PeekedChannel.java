@@ -8,7 +8,7 @@ import java.nio.channels.SocketChannel;
 /** A socket whose first bytes were read to detect TLS. Reads return those bytes first. */
 public final class PeekedChannel implements ByteChannel {
     /** Bytes needed to distinguish TLS from a client command or a peer frame. */
-    private static final int ENOUGH = 3;
+    private static final int PEEK_BYTES = 3;
 
     /** Larger than a TLS ClientHello. */
     private static final int HELLO_BYTES = 4 * 1024;
@@ -17,14 +17,14 @@ public final class PeekedChannel implements ByteChannel {
     private static final int TLS_MAJOR_VERSION = 3;
 
     /** The protocol that the remote end uses. */
-    enum Language {
+    enum Protocol {
         UNKNOWN,
         PLAIN,
         TLS
     }
 
     private final SocketChannel socket;
-    private ByteBuffer first = ByteBuffer.allocate(ENOUGH);
+    private ByteBuffer first = ByteBuffer.allocate(PEEK_BYTES);
     private boolean isAnswered;
 
     PeekedChannel(final SocketChannel socket) {
@@ -42,26 +42,26 @@ public final class PeekedChannel implements ByteChannel {
      * @return {@link Protocol#UNKNOWN} if more bytes are needed
      * @throws IOException if the stream has ended
      */
-    Language listen() throws IOException {
+    Protocol detectProtocol() throws IOException {
         if (socket.read(first) < 0) {
             throw new IOException("closed by the other end");
         }
         final int count = first.position();
         if (count == 0) {
-            return Language.UNKNOWN;
+            return Protocol.UNKNOWN;
         }
         if (first.get(0) != TLS_HANDSHAKE || count > 1 && first.get(1) != TLS_MAJOR_VERSION) {
-            return decided(Language.PLAIN);
+            return decided(Protocol.PLAIN);
         }
-        if (count < ENOUGH) {
-            return Language.UNKNOWN;
+        if (count < PEEK_BYTES) {
+            return Protocol.UNKNOWN;
         }
-        return decided(first.get(2) == 0 ? Language.PLAIN : Language.TLS);
+        return decided(first.get(2) == 0 ? Protocol.PLAIN : Protocol.TLS);
     }
 
     /** Whether the plaintext bytes cannot be the start of a peer's first frame. */
     boolean isText() {
-        return first.limit() == ENOUGH && first.get(2) != 0;
+        return first.limit() == PEEK_BYTES && first.get(2) != 0;
     }
 
     /** Whether a little-endian frame length is actually the start of a TLS handshake. */
@@ -69,7 +69,7 @@ public final class PeekedChannel implements ByteChannel {
         return (length & 0xFFFF) == (TLS_HANDSHAKE | TLS_MAJOR_VERSION << 8) && (length >> 16 & 0xFF) != 0;
     }
 
-    private Language decided(final Language protocol) {
+    private Protocol decided(final Protocol protocol) {
         first.flip();
         return protocol;
     }

@@ -40,11 +40,11 @@ public final class TlsHandshaker implements AutoCloseable {
      * @param address the remote address, on failure
      * @param failure the reason for the failure; null if it need not be logged
      */
-    public record Passed(SocketChannel socket, Dialer dialed, Transport wire, String address, String failure) {}
+    public record Result(SocketChannel socket, Dialer dialed, Transport transport, String address, String failure) {}
 
     /** An outgoing connection that is waiting for its TLS handshake. */
     public interface Dialer {
-        void onPassed(Passed result, long nowNs);
+        void onTlsResult(Result result, long nowNs);
     }
 
     /**
@@ -54,10 +54,10 @@ public final class TlsHandshaker implements AutoCloseable {
     private static final int BEGUN_PER_ROUND = 8;
 
     /** The number of handshake slots; further connections wait. Each handshake uses about 40 KB of heap. */
-    private static final int MOST_SHAKING = 256;
+    private static final int MAX_CONCURRENT_HANDSHAKES = 256;
 
     /** How long a handshake may keep its slot while another is waiting. Computing all slots takes seconds. */
-    private static final long PLACE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SLOT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * The shorter slot limit that applies while the ClientHello is incomplete. A client sends it immediately, so the
@@ -65,7 +65,7 @@ public final class TlsHandshaker implements AutoCloseable {
      */
     private static final long HELLO_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final class Guest {
+    private static final class PendingHandshake {
         private final SocketChannel socket;
         private final Dialer dialed;
         private final PeekedChannel first;
@@ -77,46 +77,46 @@ public final class TlsHandshaker implements AutoCloseable {
         private long begunNs;
         private boolean hasLeft;
 
-        Guest(final SocketChannel socket, final Dialer dialed) {
+        PendingHandshake(final SocketChannel socket, final Dialer dialed) {
             this.socket = socket;
             this.dialed = dialed;
             this.first = dialed == null ? new PeekedChannel(socket) : null;
         }
 
         /** Returns the time from which this handshake must yield its slot to a waiting connection. */
-        long placeEndNs() {
-            return first.isAnswered() ? begunNs + PLACE_NS : heardNs + HELLO_NS;
+        long slotEndNs() {
+            return first.isAnswered() ? begunNs + SLOT_NS : heardNs + HELLO_NS;
         }
     }
 
     private final TlsContext context;
     private final boolean refusesPlain;
     private final boolean isForMembers;
-    private final long patienceNs;
-    private final int mostHurried;
+    private final long timeoutNs;
+    private final int maxWithDeadline;
     private final Runnable wakeLoop;
     private final Selector selector;
     private final Thread thread;
-    private final Queue<Guest> arriving = new ConcurrentLinkedQueue<>();
-    private final Queue<Passed> passed = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingHandshake> arriving = new ConcurrentLinkedQueue<>();
+    private final Queue<Result> results = new ConcurrentLinkedQueue<>();
     /** Connections that have a deadline. All have the same timeout, so the first in the queue expires first. */
-    private final ArrayDeque<Guest> hurried = new ArrayDeque<>();
+    private final ArrayDeque<PendingHandshake> withDeadline = new ArrayDeque<>();
 
     /** Clients whose protocol is not yet known, oldest first. */
-    private final Set<Guest> silent = new LinkedHashSet<>();
+    private final Set<PendingHandshake> silent = new LinkedHashSet<>();
 
     /** How many {@link #silent} clients the loop has asked to close. */
     private final AtomicInteger unwanted = new AtomicInteger();
 
     /** Accepted TLS connections that are waiting for a slot, oldest first. */
-    private final ArrayDeque<Guest> queued = new ArrayDeque<>();
+    private final ArrayDeque<PendingHandshake> queued = new ArrayDeque<>();
 
     /** Accepted connections whose handshake has started, oldest first. */
-    private final ArrayDeque<Guest> shaking = new ArrayDeque<>();
+    private final ArrayDeque<PendingHandshake> handshaking = new ArrayDeque<>();
 
-    private List<Passed> leaving = new ArrayList<>();
+    private List<Result> leaving = new ArrayList<>();
     /** Maintained by the loop thread. A count kept by the handshaker's thread would lag while that thread is busy. */
-    private int guests;
+    private int pendingCount;
 
     private volatile boolean isClosed;
 
@@ -132,8 +132,8 @@ public final class TlsHandshaker implements AutoCloseable {
         this.context = context;
         this.refusesPlain = mode == TlsMode.ONLY;
         this.isForMembers = isForMembers;
-        this.patienceNs = timeoutNs;
-        this.mostHurried = maxWithDeadline;
+        this.timeoutNs = timeoutNs;
+        this.maxWithDeadline = maxWithDeadline;
         this.wakeLoop = wakeLoop;
         this.selector = Selector.open();
         this.thread = new Thread(this::run, "tls-" + purpose);
@@ -176,29 +176,29 @@ public final class TlsHandshaker implements AutoCloseable {
 
     /** Takes over an incoming connection. */
     public void accepted(final SocketChannel socket) {
-        guests++;
-        arriving.add(new Guest(socket, null));
+        pendingCount++;
+        arriving.add(new PendingHandshake(socket, null));
         selector.wakeup();
     }
 
     /** Takes over an outgoing peer connection that is to use TLS. */
     public void dialed(final SocketChannel socket, final Dialer connection) {
-        arriving.add(new Guest(socket, connection));
+        arriving.add(new PendingHandshake(socket, connection));
         selector.wakeup();
     }
 
     /** Returns the next result, or null if none is available. */
-    public Passed next() {
-        final Passed next = passed.poll();
+    public Result next() {
+        final Result next = results.poll();
         if (next != null && next.dialed() == null) {
-            guests--;
+            pendingCount--;
         }
         return next;
     }
 
     /** Returns the number of {@link #accepted} connections that {@link #next} has not yet returned. */
-    public int guests() {
-        return guests;
+    public int pendingCount() {
+        return pendingCount;
     }
 
     /**
@@ -222,16 +222,16 @@ public final class TlsHandshaker implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                if (untilPlaceNs() <= 0) {
-                    selector.selectNow(this::goOn);
+                if (untilSlotNs() <= 0) {
+                    selector.selectNow(this::process);
                 } else {
-                    selector.select(this::goOn, waitMs());
+                    selector.select(this::process, waitMs());
                 }
                 receive();
-                sendLateAway();
-                sendSilentAway();
+                rejectExpired();
+                rejectSilent();
                 beginHandshakes();
-                letPass();
+                publishResults();
             }
         } catch (final IOException e) {
             // Fatal, because no further connection could be established.
@@ -246,69 +246,69 @@ public final class TlsHandshaker implements AutoCloseable {
         if (!arriving.isEmpty() || unwanted.get() > 0) {
             return 1; // The previous select consumed the wake-up.
         }
-        if (hurried.isEmpty()) {
+        if (withDeadline.isEmpty()) {
             return 0; // no timeout
         }
-        final long leftNs = Math.min(untilPlaceNs(), hurried.peekFirst().deadlineNs - System.nanoTime());
+        final long leftNs = Math.min(untilSlotNs(), withDeadline.peekFirst().deadlineNs - System.nanoTime());
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs) + 1);
     }
 
     private void receive() {
-        for (Guest pending = arriving.poll(); pending != null; pending = arriving.poll()) {
+        for (PendingHandshake pending = arriving.poll(); pending != null; pending = arriving.poll()) {
             try {
                 pending.key = pending.socket.register(selector, SelectionKey.OP_READ, pending);
             } catch (final ClosedChannelException e) {
                 continue; // the loop has closed the socket
             }
             if (isForMembers) {
-                hurry(pending);
+                startDeadline(pending);
             } else {
                 pending.arrivedNs = System.nanoTime();
                 silent.add(pending);
             }
-            goOn(pending);
+            process(pending);
         }
     }
 
-    private void hurry(final Guest pending) {
-        pending.deadlineNs = System.nanoTime() + patienceNs;
-        hurried.addLast(pending);
-        while (hurried.size() > mostHurried) {
-            sendAway(hurried.peekFirst(), "too many connections without a handshake");
+    private void startDeadline(final PendingHandshake pending) {
+        pending.deadlineNs = System.nanoTime() + timeoutNs;
+        withDeadline.addLast(pending);
+        while (withDeadline.size() > maxWithDeadline) {
+            reject(withDeadline.peekFirst(), "too many connections without a handshake");
         }
     }
 
-    private void sendLateAway() {
-        while (!hurried.isEmpty() && System.nanoTime() - hurried.peekFirst().deadlineNs >= 0) {
-            final long ms = TimeUnit.NANOSECONDS.toMillis(patienceNs);
-            final Guest late = hurried.peekFirst();
-            sendAway(late, (late.tls == null ? "no handshake within " : "no TLS handshake within ") + ms + " ms");
+    private void rejectExpired() {
+        while (!withDeadline.isEmpty() && System.nanoTime() - withDeadline.peekFirst().deadlineNs >= 0) {
+            final long ms = TimeUnit.NANOSECONDS.toMillis(timeoutNs);
+            final PendingHandshake late = withDeadline.peekFirst();
+            reject(late, (late.tls == null ? "no handshake within " : "no TLS handshake within ") + ms + " ms");
         }
     }
 
-    private void sendSilentAway() {
+    private void rejectSilent() {
         for (int left = unwanted.getAndSet(0); left > 0 && !silent.isEmpty(); left--) {
-            final Guest oldest = silent.iterator().next();
-            if (System.nanoTime() - oldest.arrivedNs < NetLimits.NEWCOMER_NS) {
+            final PendingHandshake oldest = silent.iterator().next();
+            if (System.nanoTime() - oldest.arrivedNs < NetLimits.NEW_CLIENT_GRACE_NS) {
                 return;
             }
-            sendAway(oldest, "sent nothing, and new clients are waiting to connect");
+            reject(oldest, "sent nothing, and new clients are waiting to connect");
         }
     }
 
     /** Returns the time until the next handshake may start; {@link Long#MAX_VALUE} if none is waiting. */
-    private long untilPlaceNs() {
+    private long untilSlotNs() {
         if (queued.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        return shaking.size() < MOST_SHAKING ? 0 : slowest().placeEndNs() - System.nanoTime();
+        return handshaking.size() < MAX_CONCURRENT_HANDSHAKES ? 0 : slowest().slotEndNs() - System.nanoTime();
     }
 
     /** Returns the handshake whose slot expires first. */
-    private Guest slowest() {
-        Guest slowest = shaking.peekFirst();
-        for (final Guest pending : shaking) {
-            if (pending.placeEndNs() - slowest.placeEndNs() < 0) {
+    private PendingHandshake slowest() {
+        PendingHandshake slowest = handshaking.peekFirst();
+        for (final PendingHandshake pending : handshaking) {
+            if (pending.slotEndNs() - slowest.slotEndNs() < 0) {
                 slowest = pending;
             }
         }
@@ -316,40 +316,40 @@ public final class TlsHandshaker implements AutoCloseable {
     }
 
     private void beginHandshakes() {
-        for (int i = 0; i < BEGUN_PER_ROUND && untilPlaceNs() <= 0; i++) {
-            if (shaking.size() == MOST_SHAKING) {
-                freePlace(slowest());
+        for (int i = 0; i < BEGUN_PER_ROUND && untilSlotNs() <= 0; i++) {
+            if (handshaking.size() == MAX_CONCURRENT_HANDSHAKES) {
+                freeSlot(slowest());
             }
-            if (shaking.size() < MOST_SHAKING) {
+            if (handshaking.size() < MAX_CONCURRENT_HANDSHAKES) {
                 begin(queued.pollFirst());
             }
         }
     }
 
-    private void freePlace(final Guest pending) {
-        goOn(pending); // Its bytes may have arrived while this thread was busy with other handshakes.
-        if (System.nanoTime() - pending.placeEndNs() >= 0) {
-            sendAway(pending, "too many unfinished TLS handshakes");
+    private void freeSlot(final PendingHandshake pending) {
+        process(pending); // Its bytes may have arrived while this thread was busy with other handshakes.
+        if (System.nanoTime() - pending.slotEndNs() >= 0) {
+            reject(pending, "too many unfinished TLS handshakes");
         }
     }
 
-    private void begin(final Guest pending) {
+    private void begin(final PendingHandshake pending) {
         // In a long queue, clients time out and reconnect. Handshakes for abandoned connections would keep it long.
         if (pending.first.hasHungUp()) {
-            sendAway(pending, null);
+            reject(pending, null);
             return;
         }
         pending.begunNs = System.nanoTime();
         pending.tls = TlsStream.server(pending.first, context, isForMembers);
-        shaking.addLast(pending);
-        goOn(pending);
+        handshaking.addLast(pending);
+        process(pending);
     }
 
-    private void goOn(final SelectionKey key) {
-        goOn((Guest) key.attachment());
+    private void process(final SelectionKey key) {
+        process((PendingHandshake) key.attachment());
     }
 
-    private void goOn(final Guest pending) {
+    private void process(final PendingHandshake pending) {
         if (pending.hasLeft) {
             return;
         }
@@ -360,26 +360,26 @@ public final class TlsHandshaker implements AutoCloseable {
             }
         } catch (final IOException | RuntimeException e) {
             // Clients and health checks may disconnect at any time. For accepted connections, log only TLS errors.
-            sendAway(pending, pending.dialed != null || e instanceof SSLException ? reason(e) : null);
+            reject(pending, pending.dialed != null || e instanceof SSLException ? reason(e) : null);
         }
     }
 
     /** @return the connection's transport; null if it is not ready yet or was rejected */
-    private Transport advance(final Guest pending) throws IOException {
+    private Transport advance(final PendingHandshake pending) throws IOException {
         if (pending.tls == null && pending.dialed != null) {
             pending.tls = TlsStream.member(pending.socket, context);
         } else if (pending.tls == null) {
-            final PeekedChannel.Language protocol = pending.first.listen();
-            if (protocol == PeekedChannel.Language.PLAIN) {
+            final PeekedChannel.Protocol protocol = pending.first.detectProtocol();
+            if (protocol == PeekedChannel.Protocol.PLAIN) {
                 return refusesPlain ? refusePlain(pending) : Transport.plain(pending.first);
             }
-            if (protocol == PeekedChannel.Language.TLS) {
+            if (protocol == PeekedChannel.Protocol.TLS) {
                 silent.remove(pending);
                 pending.heardNs = System.nanoTime();
                 pending.key.interestOps(0);
                 queued.addLast(pending);
                 if (!isForMembers) {
-                    hurry(pending);
+                    startDeadline(pending);
                 }
             }
             return null;
@@ -392,7 +392,7 @@ public final class TlsHandshaker implements AutoCloseable {
         return null;
     }
 
-    private Transport refusePlain(final Guest pending) throws IOException {
+    private Transport refusePlain(final PendingHandshake pending) throws IOException {
         // A member would parse the text as a frame, and report that error instead of the closed connection.
         if (!isForMembers || pending.first.isText()) {
             // Closing a socket with unread bytes sends a TCP reset, which would discard the reply at the client.
@@ -401,7 +401,7 @@ public final class TlsHandshaker implements AutoCloseable {
             pending.socket.write(ONLY_TLS.duplicate());
             pending.socket.shutdownOutput();
         }
-        sendAway(pending, "plaintext connection refused: this port requires TLS");
+        reject(pending, "plaintext connection refused: this port requires TLS");
         return null;
     }
 
@@ -414,7 +414,7 @@ public final class TlsHandshaker implements AutoCloseable {
         return "TLS: " + (isPlainAlert ? "the other end rejected this node's certificate" : e.getMessage());
     }
 
-    private void sendAway(final Guest pending, final String reason) {
+    private void reject(final PendingHandshake pending, final String reason) {
         if (!pending.hasLeft) {
             final String address = Sockets.remoteAddress(pending.socket);
             Sockets.closeQuietly(pending.tls != null ? pending.tls : pending.socket);
@@ -422,22 +422,23 @@ public final class TlsHandshaker implements AutoCloseable {
         }
     }
 
-    private void leave(final Guest pending, final Transport transport, final String address, final String failure) {
+    private void leave(
+            final PendingHandshake pending, final Transport transport, final String address, final String failure) {
         pending.hasLeft = true;
         silent.remove(pending);
-        hurried.remove(pending);
-        (pending.tls == null ? queued : shaking).remove(pending);
+        withDeadline.remove(pending);
+        (pending.tls == null ? queued : handshaking).remove(pending);
         pending.key.cancel();
-        leaving.add(new Passed(pending.socket, pending.dialed, transport, address, failure));
+        leaving.add(new Result(pending.socket, pending.dialed, transport, address, failure));
     }
 
-    private void letPass() throws IOException {
+    private void publishResults() throws IOException {
         while (!leaving.isEmpty()) {
-            final List<Passed> ready = leaving;
+            final List<Result> ready = leaving;
             leaving = new ArrayList<>();
             // Only a select deregisters the canceled keys, so that closing the sockets releases their descriptors.
-            selector.selectNow(this::goOn);
-            passed.addAll(ready);
+            selector.selectNow(this::process);
+            results.addAll(ready);
             wakeLoop.run();
         }
     }

@@ -21,7 +21,7 @@ final class HostResolver implements Runnable {
     private final Executor executor;
     private final Runnable wakeup;
     private final InetAddress literal;
-    private boolean isUnderWay;
+    private boolean isPending;
     /**
      * Whether the background thread is still running, even if the lookup has timed out, or has left a result that has
      * not been taken yet.
@@ -78,10 +78,10 @@ final class HostResolver implements Runnable {
      * instead of using a second thread. A result that it has produced in the meantime is used.
      */
     void begin(final long nowNs) {
-        if (isUnderWay) {
+        if (isPending) {
             return;
         }
-        isUnderWay = true;
+        isPending = true;
         deadlineNs = nowNs + NetLimits.NAME_LOOKUP_NS;
         if (literal == null && !isRunning) {
             isRunning = true;
@@ -103,13 +103,13 @@ final class HostResolver implements Runnable {
     }
 
     /** Whether a lookup was started and its result has not been taken. */
-    boolean isUnderWay() {
-        return isUnderWay;
+    boolean isPending() {
+        return isPending;
     }
 
     /** Whether {@link #take} should be called now, because the lookup has a result or has timed out. */
     boolean isDone(final long nowNs) {
-        return isUnderWay && (literal != null || found != null || nowNs - deadlineNs >= 0);
+        return isPending && (literal != null || found != null || nowNs - deadlineNs >= 0);
     }
 
     /** Returns when the pending lookup times out. */
@@ -122,7 +122,7 @@ final class HostResolver implements Runnable {
      * no lookup has ever succeeded.
      */
     InetAddress[] take() {
-        isUnderWay = false;
+        isPending = false;
         if (literal != null) {
             return known;
         }

@@ -36,8 +36,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private enum Stage {
         CONNECTING,
         /** The {@link TlsHandshaker} holds the socket. */
-        SHAKING_HANDS,
-        GREETING,
+        TLS_HANDSHAKE,
+        PEER_HANDSHAKE,
         CONFIRMING,
         UP
     }
@@ -85,7 +85,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         this.address = address;
         this.link = link;
         this.isDialed = link != null;
-        this.stage = isDialed ? Stage.CONNECTING : Stage.GREETING;
+        this.stage = isDialed ? Stage.CONNECTING : Stage.PEER_HANDSHAKE;
         this.nowNs = nowNs;
         this.deadlineNs = nowNs + NetLimits.HANDSHAKE_NS;
     }
@@ -167,13 +167,13 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     }
 
     /** Returns the reason to report when the deadline has passed. */
-    String lateness() {
+    String timeoutReason() {
         final long ms = NetLimits.HANDSHAKE_NS / 1_000_000;
         return stage == Stage.CONNECTING ? "no answer within " + ms + " ms" : "no handshake within " + ms + " ms";
     }
 
     boolean isEncrypted() {
-        return wire().isEncrypted();
+        return transport().isEncrypted();
     }
 
     // Sending.
@@ -214,8 +214,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void sendHandshake(final boolean refusesDuplicate) {
         final MutableDirectBuffer buffer = output.claim(Handshake.MAX_LENGTH);
-        commit(links.greeting().encode(buffer, output.claimedOffset(), refusesDuplicate), links.nowNs());
-        hasNamedCluster = links.greeting().isClusterKnown();
+        commit(links.peerHandshake().encode(buffer, output.claimedOffset(), refusesDuplicate), links.nowNs());
+        hasNamedCluster = links.peerHandshake().isClusterKnown();
     }
 
     /**
@@ -227,7 +227,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             return;
         }
         sendHandshake(false);
-        final String reason = links.greeting().clusterRefusal(link.id(), theirClusterHigh, theirClusterLow);
+        final String reason = links.peerHandshake().clusterRefusal(link.id(), theirClusterHigh, theirClusterLow);
         if (reason != null) {
             // The peer must be able to see the reason, as with the initial handshake.
             writeAtOnce();
@@ -238,7 +238,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     /** Writes a final small frame before the connection is closed. If the socket is full, the frame is lost. */
     private void writeAtOnce() {
         try {
-            wire().write(output, new ByteBuffer[NetLimits.BUFFERS_PER_WRITE]);
+            transport().write(output, new ByteBuffer[NetLimits.BUFFERS_PER_WRITE]);
         } catch (final IOException e) {
             // The connection is about to be closed anyway.
             return;
@@ -261,7 +261,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             return;
         }
         if (isReady(SelectionKey.OP_WRITE)) {
-            socketTakesMore();
+            onWritable();
         }
         if (isReady(SelectionKey.OP_READ)) {
             read();
@@ -273,23 +273,23 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     }
 
     /** Reads even though the selector has not reported the socket. */
-    void readUnasked(final long now) throws IOException {
+    void readUnselected(final long now) throws IOException {
         nowNs = now;
         read();
     }
 
     private void onConnected() {
         if (link.dialsTls()) {
-            stage = Stage.SHAKING_HANDS;
+            stage = Stage.TLS_HANDSHAKE;
             deadlineNs = nowNs + 2 * NetLimits.PEER_TLS_HANDSHAKE_NS; // the handshaker times out first
-            links.gate().dialed(channel, this);
+            links.tlsHandshaker().dialed(channel, this);
         } else {
-            greet();
+            beginPeerHandshake();
         }
     }
 
-    private void greet() {
-        stage = Stage.GREETING;
+    private void beginPeerHandshake() {
+        stage = Stage.PEER_HANDSHAKE;
         deadlineNs = nowNs + NetLimits.HANDSHAKE_NS;
         interestIn(SelectionKey.OP_READ, true);
         input = links.takeInput();
@@ -298,23 +298,23 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     /** Called when the TLS handshake of this outgoing connection has succeeded or failed. */
     @Override
-    public void onPassed(final TlsHandshaker.Passed result, final long now) {
+    public void onTlsResult(final TlsHandshaker.Result result, final long now) {
         if (!isOpen()) {
             return;
         }
         nowNs = now;
-        if (result.wire() == null) {
+        if (result.transport() == null) {
             link.onTlsFailed();
             close(result.failure());
             return;
         }
-        wire(result.wire());
-        greet();
+        transport(result.transport());
+        beginPeerHandshake();
         links.readAgain(this);
     }
 
     private void read() throws IOException {
-        int budget = NetLimits.PEER_READ_BYTES_PER_TURN;
+        int budget = NetLimits.PEER_READ_BYTES_PER_ITERATION;
         while (budget > 0) {
             makeRoom();
             final ByteBuffer space = input.space();
@@ -329,11 +329,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
                 lastReceivedNs = nowNs;
                 takeFrames();
             }
-            if (!isOpen() || count < room && !wire().mayHoldBytes()) {
+            if (!isOpen() || count < room && !transport().mayHoldBytes()) {
                 return;
             }
         }
-        if (wire().mayHoldBytes()) {
+        if (transport().mayHoldBytes()) {
             links.readAgain(this);
         }
     }
@@ -351,11 +351,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private void takeFrames() throws IOException {
         while (isOpen()) {
             if (stage != Stage.UP) {
-                checkGreetingLength();
+                checkHandshakeLength();
             }
             final int length = links.reader().frameLength(input.buffer, input.head, input.tail);
             if (length == 0) {
-                tellOfEntriesUnderWay();
+                reportEntriesInFlight();
                 return;
             }
             final PeerMessage message = links.reader().message(input.buffer, input.head, length);
@@ -365,7 +365,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     }
 
     /** A frame of entries may take long to arrive. Meanwhile, the part received shows that the leader is alive. */
-    private void tellOfEntriesUnderWay() {
+    private void reportEntriesInFlight() {
         if (stage == Stage.UP
                 && input.length() >= PeerMessage.HEADER_LENGTH
                 && input.buffer.getByte(input.head + PeerMessage.KIND_OFFSET) == MessageKind.APPEND_ENTRIES) {
@@ -374,7 +374,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    private void checkGreetingLength() {
+    private void checkHandshakeLength() {
         if (input.length() < PeerMessage.KIND_OFFSET) {
             return;
         }
@@ -383,13 +383,14 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             throw new ProtocolException("the peer uses TLS, but tls-peers is off on this node");
         }
         if (length < 0 || length > NetLimits.MAX_HANDSHAKE_BYTES) {
-            throw new ProtocolException("expected a handshake, but got a frame of " + Integer.toUnsignedString(length) + " bytes");
+            throw new ProtocolException(
+                    "expected a handshake, but got a frame of " + Integer.toUnsignedString(length) + " bytes");
         }
     }
 
     private void onMessage(final PeerMessage message) {
         switch (stage) {
-            case GREETING -> {
+            case PEER_HANDSHAKE -> {
                 if (message instanceof Handshake handshake) {
                     onHandshake(handshake);
                 } else {
@@ -398,7 +399,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             }
             case CONFIRMING -> onConfirmation(message);
             case UP -> onPeerMessage(message);
-            case CONNECTING, SHAKING_HANDS -> throw new IllegalStateException("bytes before the connection");
+            case CONNECTING, TLS_HANDSHAKE -> throw new IllegalStateException("bytes before the connection");
         }
     }
 
@@ -412,7 +413,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             return;
         }
         final int from = handshake.from();
-        sendHandshake(links.greeting().isDouble(from, handshake.incarnation()));
+        sendHandshake(links.peerHandshake().isDuplicateProcess(from, handshake.incarnation()));
         try {
             check(handshake);
         } catch (final ProtocolException e) {
@@ -429,11 +430,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
      * ID.
      */
     private void check(final Handshake handshake) {
-        final String reason = links.greeting().refusal(handshake, isDialed ? link : null);
+        final String reason = links.peerHandshake().refusal(handshake, isDialed ? link : null);
         if (reason != null) {
             throw new ProtocolException("refused: " + reason);
         }
-        links.checkCertificate(handshake.from(), wire().certificate());
+        links.checkCertificate(handshake.from(), transport().certificate());
         final int largest = handshake.maxEntryBytes();
         if (largest >= 1 && largest <= LogRecord.MAX_PAYLOAD_BYTES) {
             theirMaxEntryBytes = largest;
@@ -450,7 +451,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         if (!(message instanceof KeepAlive) || message.from() != link.id()) {
             throw new ProtocolException("expected a handshake confirmation, but got " + message);
         }
-        if (links.greeting().isDouble(link.id(), theirIncarnation)) {
+        if (links.peerHandshake().isDuplicateProcess(link.id(), theirIncarnation)) {
             throw new ProtocolException("another process has connected as member " + link.id() + " meanwhile");
         }
         final Chunk larger = links.takeInput();
@@ -458,7 +459,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         larger.tail = input.length();
         links.inputs().release(input);
         input = larger;
-        links.forgetStranger(this);
+        links.removeUnidentified(this);
         becomeUp();
     }
 
@@ -467,7 +468,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         output.chunkBytes(links.maxOutputBytes());
         lastReceivedNs = nowNs;
         link.onUp(this, nowNs);
-        if (links.greeting().isClusterKnown()) {
+        if (links.peerHandshake().isClusterKnown()) {
             onClusterKnown();
         }
     }
@@ -504,7 +505,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     public void onWritten() {
         // The replica claims space itself when it wants to send. However, a read may have been waiting for a TLS
         // response to be written.
-        if (stage == Stage.UP && wire().mayHoldBytes()) {
+        if (stage == Stage.UP && transport().mayHoldBytes()) {
             links.readAgain(this);
         }
     }
@@ -518,7 +519,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         if (!isDialed && stage != Stage.UP && reason instanceof IOException) {
             // An incoming connection that ends before it is up is not logged: it was a health check, or a member that
             // gave up before this node was running.
-            links.forgetStranger(this);
+            links.removeUnidentified(this);
             discard();
             return;
         }
@@ -540,7 +541,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         } else if (isDialed) {
             link.onAttemptFailed(reason, links.nowNs());
         } else {
-            links.onStrangerClosed(this, reason);
+            links.onUnidentifiedClosed(this, reason);
         }
     }
 

@@ -117,12 +117,14 @@ final class PeerHandshake {
             return tooOld;
         }
         if (theirs.level() > replica.speaks()) {
-            return "the peer's cluster is at feature level " + theirs.level() + ", but this member supports only level " + replica.speaks()
+            return "the peer's cluster is at feature level " + theirs.level() + ", but this member supports only level "
+                    + replica.speaks()
                     + (theirs.level() > Level.NEWEST
                             ? ": upgrade this member"
-                            : ": set max-level=" + theirs.level() + " on this member, or remove the setting, and restart it");
+                            : ": set max-level=" + theirs.level()
+                                    + " on this member, or remove the setting, and restart it");
         }
-        if (dialed == null && isDouble(theirs.from(), theirs.incarnation())) {
+        if (dialed == null && isDuplicateProcess(theirs.from(), theirs.incarnation())) {
             return "another process is connected as member " + theirs.from() + ", from "
                     + link.current().address() + ": if one of the two runs on a copy of the other's data, stop it";
         }
@@ -138,7 +140,7 @@ final class PeerHandshake {
      * a copy of the member's data: it would take the member's place and vote a second time, based on a stale log. A
      * restarted member is admitted soon, because its old connection is already closed or is about to time out.
      */
-    boolean isDouble(final int member, final long incarnation) {
+    boolean isDuplicateProcess(final int member, final long incarnation) {
         final PeerLink link = links.link(member);
         return link != null && link.current() != null && link.current().theirIncarnation() != incarnation;
     }
@@ -153,8 +155,8 @@ final class PeerHandshake {
         if (!isClusterKnown() || (theirHigh | theirLow) == 0 || theirHigh == high && theirLow == low) {
             return null;
         }
-        return "member " + member + " belongs to cluster " + ClusterIdentity.idText(theirHigh, theirLow) + ", but this member belongs to "
-                + ClusterIdentity.idText(high, low);
+        return "member " + member + " belongs to cluster " + ClusterIdentity.idText(theirHigh, theirLow)
+                + ", but this member belongs to " + ClusterIdentity.idText(high, low);
     }
 
     /**

@@ -132,10 +132,10 @@ public final class PeerLink {
             }
         } else if (attempt != null) {
             if (nowNs - attempt.deadlineNs() >= 0) {
-                attempt.close(attempt.lateness());
+                attempt.close(attempt.timeoutReason());
             }
         } else if (dials) {
-            if (!lookup.isUnderWay() && nowNs - nextAttemptNs >= 0) {
+            if (!lookup.isPending() && nowNs - nextAttemptNs >= 0) {
                 attempts++;
                 attemptBeganNs = nowNs;
                 lookup.begin(nowNs);
@@ -159,7 +159,7 @@ public final class PeerLink {
         if (!dials) {
             return Long.MAX_VALUE;
         }
-        if (lookup.isUnderWay()) {
+        if (lookup.isPending()) {
             return lookup.isDone(nowNs) ? 0 : lookup.deadlineNs() - nowNs;
         }
         return Math.max(0, nextAttemptNs - nowNs);

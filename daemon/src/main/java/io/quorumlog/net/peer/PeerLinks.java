@@ -49,18 +49,18 @@ public final class PeerLinks implements PeerTransport {
     private final FrameReader reader;
     private final int inputBytes;
     private final int maxOutputBytes;
-    private final int maxStrangers;
-    private final ArrayDeque<PeerConnection> strangers = new ArrayDeque<>(NetLimits.MAX_STRANGERS);
+    private final int maxUnidentified;
+    private final ArrayDeque<PeerConnection> unidentified = new ArrayDeque<>(NetLimits.MAX_UNIDENTIFIED_PEERS);
     /** Connections with buffered input that the selector does not report. */
     private final ArrayDeque<PeerConnection> unread = new ArrayDeque<>();
     /** Detects TLS on peer connections and performs the TLS handshakes; null if peer TLS is off. */
-    private final TlsHandshaker gate;
+    private final TlsHandshaker tlsHandshaker;
 
     private final LogRateLimiter refusals = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(10));
-    private final LogRateLimiter misnomers = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(10));
+    private final LogRateLimiter certificateMismatches = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(10));
     private ReplicaPort replica;
     private ClusterClock clock;
-    private PeerHandshake greeting;
+    private PeerHandshake peerHandshake;
     private long nowNs;
     private PeerConnection claimed;
     /** Whether the links have been notified that the cluster ID is known. */
@@ -89,8 +89,9 @@ public final class PeerLinks implements PeerTransport {
             final Runnable wakeup)
             throws IOException {
         this.settings = settings;
-        this.gate = tls().peers() == TlsMode.OFF ? null : TlsHandshaker.forMembers(tls(), maxUnidentified, wakeup);
-        this.maxStrangers = maxUnidentified;
+        this.tlsHandshaker =
+                tls().peers() == TlsMode.OFF ? null : TlsHandshaker.forMembers(tls(), maxUnidentified, wakeup);
+        this.maxUnidentified = maxUnidentified;
         this.selector = selector;
         this.writes = writes;
         this.reader = new FrameReader(settings.peerLimits());
@@ -115,10 +116,10 @@ public final class PeerLinks implements PeerTransport {
     public void start(final ReplicaPort target, final ClusterClock clusterClock, final long now) {
         replica = target;
         clock = clusterClock;
-        greeting = new PeerHandshake(settings, this, target);
+        peerHandshake = new PeerHandshake(settings, this, target);
         nowNs = now;
-        if (gate != null) {
-            gate.start();
+        if (tlsHandshaker != null) {
+            tlsHandshaker.start();
         }
         for (final PeerLink link : links) {
             link.start(now);
@@ -152,7 +153,7 @@ public final class PeerLinks implements PeerTransport {
 
     /** Runs the due timers of the links and of the unidentified connections. */
     public void fireTimers() {
-        if (!hasToldCluster && greeting.isClusterKnown()) {
+        if (!hasToldCluster && peerHandshake.isClusterKnown()) {
             hasToldCluster = true;
             for (final PeerLink link : links) {
                 link.onClusterKnown();
@@ -167,17 +168,17 @@ public final class PeerLinks implements PeerTransport {
         for (int i = 0; i < links.length; i++) {
             links[i].fireTimers(nowNs);
         }
-        while (!strangers.isEmpty() && nowNs - strangers.peekFirst().deadlineNs() >= 0) {
-            final PeerConnection oldest = strangers.peekFirst();
-            oldest.close(oldest.lateness());
+        while (!unidentified.isEmpty() && nowNs - unidentified.peekFirst().deadlineNs() >= 0) {
+            final PeerConnection oldest = unidentified.peekFirst();
+            oldest.close(oldest.timeoutReason());
         }
     }
 
     /** Returns the time until the next timer is due. */
     public long waitNs(final long now) {
-        long waitNs = strangers.isEmpty()
+        long waitNs = unidentified.isEmpty()
                 ? Long.MAX_VALUE
-                : Math.max(0, strangers.peekFirst().deadlineNs() - now);
+                : Math.max(0, unidentified.peekFirst().deadlineNs() - now);
         for (int i = 0; i < links.length; i++) {
             waitNs = Math.min(waitNs, links[i].waitNs(now));
         }
@@ -189,7 +190,7 @@ public final class PeerLinks implements PeerTransport {
      * the next iteration, which starts after one heartbeat interval at the latest. A connection with a partial frame
      * still wakes the loop, because the rest of a large frame does not fit in the socket's buffer.
      */
-    public void rest(final boolean on) {
+    public void setQuiescent(final boolean on) {
         isQuiescent = on;
         for (int i = 0; i < links.length; i++) {
             if (links[i].current() != null) {
@@ -200,19 +201,19 @@ public final class PeerLinks implements PeerTransport {
     }
 
     /** In quiescent mode, reads the input that arrived without waking the loop. */
-    public void readAtRest(final long now) {
+    public void readWhileQuiescent(final long now) {
         for (int i = 0; i < links.length && isQuiescent; i++) {
             final PeerConnection current = links[i].current();
             if (current == null) {
                 continue;
             }
-            readUnasked(current, now);
+            readUnselected(current, now);
         }
     }
 
-    private static void readUnasked(final PeerConnection connection, final long now) {
+    private static void readUnselected(final PeerConnection connection, final long now) {
         try {
-            connection.readUnasked(now);
+            connection.readUnselected(now);
         } catch (IOException | ProtocolException e) {
             connection.onFailure(e);
         }
@@ -233,33 +234,33 @@ public final class PeerLinks implements PeerTransport {
 
     /** Takes the results of the {@link TlsHandshaker}, and reads buffered input that the selector does not report. */
     public void readHeld(final long now) {
-        if (gate != null) {
-            for (TlsHandshaker.Passed result = gate.next(); result != null; result = gate.next()) {
-                onPassed(result, now);
+        if (tlsHandshaker != null) {
+            for (TlsHandshaker.Result result = tlsHandshaker.next(); result != null; result = tlsHandshaker.next()) {
+                onTlsResult(result, now);
             }
         }
         for (int i = unread.size(); i > 0; i--) {
             final PeerConnection next = unread.pollFirst();
             next.isToBeReadAgain = false;
             if (next.isOpen()) {
-                readUnasked(next, now);
+                readUnselected(next, now);
             }
         }
     }
 
-    private void onPassed(final TlsHandshaker.Passed result, final long now) {
+    private void onTlsResult(final TlsHandshaker.Result result, final long now) {
         if (result.dialed() != null) {
-            result.dialed().onPassed(result, now);
-        } else if (result.wire() != null) {
-            welcome(result.socket(), result.wire());
+            result.dialed().onTlsResult(result, now);
+        } else if (result.transport() != null) {
+            admit(result.socket(), result.transport());
         } else if (result.failure() != null) {
             logRefusal(result.address(), result.failure());
         }
     }
 
     /** Clients may have certificates from the same CA. Rejects them before they learn anything about the cluster. */
-    private void welcome(final SocketChannel socket, final Transport transport) {
-        if (tls().peers() == TlsMode.ONLY && !greeting.isOfMember(transport.certificate())) {
+    private void admit(final SocketChannel socket, final Transport transport) {
+        if (tls().peers() == TlsMode.ONLY && !peerHandshake.isOfMember(transport.certificate())) {
             final String address = Sockets.remoteAddress(socket);
             transport.close();
             logRefusal(
@@ -268,24 +269,24 @@ public final class PeerLinks implements PeerTransport {
                             + ", which is not the host of any other member");
             return;
         }
-        greet(socket, transport);
+        beginPeerHandshake(socket, transport);
     }
 
     /** Handles a new connection on the peer port. */
     public void onAccepted(final SocketChannel channel) {
-        if (gate == null) {
-            greet(channel, Transport.plain(channel));
+        if (tlsHandshaker == null) {
+            beginPeerHandshake(channel, Transport.plain(channel));
         } else {
-            gate.accepted(channel);
+            tlsHandshaker.accepted(channel);
         }
     }
 
-    private void greet(final SocketChannel channel, final Transport transport) {
-        if (strangers.size() == maxStrangers) {
-            strangers.peekFirst().close("too many connections without a handshake");
+    private void beginPeerHandshake(final SocketChannel channel, final Transport transport) {
+        if (unidentified.size() == maxUnidentified) {
+            unidentified.peekFirst().close("too many connections without a handshake");
         }
         final PeerConnection connection = PeerConnection.accepted(this, channel, transport, nowNs);
-        strangers.addLast(connection);
+        unidentified.addLast(connection);
         try {
             connection.begin();
         } catch (IOException e) {
@@ -313,12 +314,12 @@ public final class PeerLinks implements PeerTransport {
         for (final PeerLink link : links) {
             link.discard();
         }
-        for (final PeerConnection connection : strangers) {
+        for (final PeerConnection connection : unidentified) {
             connection.discard();
         }
-        strangers.clear();
-        if (gate != null) {
-            gate.close();
+        unidentified.clear();
+        if (tlsHandshaker != null) {
+            tlsHandshaker.close();
         }
     }
 
@@ -360,16 +361,16 @@ public final class PeerLinks implements PeerTransport {
     }
 
     /** Returns the number of connections that have not identified themselves. */
-    public int strangers() {
-        return strangers.size();
+    public int unidentified() {
+        return unidentified.size();
     }
 
-    void forgetStranger(final PeerConnection connection) {
-        strangers.remove(connection);
+    void removeUnidentified(final PeerConnection connection) {
+        unidentified.remove(connection);
     }
 
-    void onStrangerClosed(final PeerConnection connection, final String reason) {
-        strangers.remove(connection);
+    void onUnidentifiedClosed(final PeerConnection connection, final String reason) {
+        unidentified.remove(connection);
         logRefusal(connection.address(), reason);
     }
 
@@ -386,15 +387,15 @@ public final class PeerLinks implements PeerTransport {
      * @param certificate null for a plaintext connection
      */
     void checkCertificate(final int member, final X509Certificate certificate) {
-        final String reason = greeting.certificateRefusal(member, certificate);
+        final String reason = peerHandshake.certificateRefusal(member, certificate);
         if (reason == null) {
             return;
         }
         if (tls().peers() == TlsMode.ONLY) {
             throw new ProtocolException("refused: " + reason);
         }
-        if (misnomers.permits(nowNs)) {
-            LOG.warn("peer={}: {}; tls-peers=only will refuse it{}", member, reason, misnomers.omitted());
+        if (certificateMismatches.permits(nowNs)) {
+            LOG.warn("peer={}: {}; tls-peers=only will refuse it{}", member, reason, certificateMismatches.omitted());
         }
     }
 
@@ -402,8 +403,8 @@ public final class PeerLinks implements PeerTransport {
         return settings.tls();
     }
 
-    TlsHandshaker gate() {
-        return gate;
+    TlsHandshaker tlsHandshaker() {
+        return tlsHandshaker;
     }
 
     OutputBuffer newOutput() {
@@ -418,8 +419,8 @@ public final class PeerLinks implements PeerTransport {
         return inputs;
     }
 
-    PeerHandshake greeting() {
-        return greeting;
+    PeerHandshake peerHandshake() {
+        return peerHandshake;
     }
 
     FrameReader reader() {

@@ -93,10 +93,10 @@ public final class ClusterSpec implements MemberAddresses {
         final List<Member> members = new ArrayList<>();
         for (final String part : text.split(",", -1)) {
             if (part.isBlank()) {
-                throw wrong(source, text, "the list has an empty item; each member " + FORM);
+                throw invalid(source, text, "the list has an empty item; each member " + FORM);
             }
             if (members.size() == MAX_MEMBERS) {
-                throw wrong(source, text, "lists more members than the " + MAX_MEMBERS + " allowed");
+                throw invalid(source, text, "lists more members than the " + MAX_MEMBERS + " allowed");
             }
             members.add(new Parser(source, part).member());
         }
@@ -109,7 +109,7 @@ public final class ClusterSpec implements MemberAddresses {
         for (int i = 0; i < members.size(); i++) {
             final Member member = members.get(i);
             if (member.peer.port() == member.client.port()) {
-                throw wrong(
+                throw invalid(
                         source,
                         "" + member.peer.port(),
                         "is both the peer port and the client port of member " + member.id
@@ -118,7 +118,7 @@ public final class ClusterSpec implements MemberAddresses {
             for (int j = 0; j < i; j++) {
                 final Member other = members.get(j);
                 if (member.id == other.id) {
-                    throw wrong(source, "" + member.id, "this id is given twice; ids must differ");
+                    throw invalid(source, "" + member.id, "this id is given twice; ids must differ");
                 }
                 checkDistinct(source, member, other, member.peer, other.peer);
                 checkDistinct(source, member, other, member.client, other.client);
@@ -131,12 +131,12 @@ public final class ClusterSpec implements MemberAddresses {
     private static void checkDistinct(
             final String source, final Member member, final Member other, final HostPort one, final HostPort two) {
         if (one.isSame(two)) {
-            throw wrong(
+            throw invalid(
                     source, one.toString(), "members " + other.id + " and " + member.id + " can't share this address");
         }
     }
 
-    private static ConfigException wrong(final String source, final String value, final String allowed) {
+    private static ConfigException invalid(final String source, final String value, final String allowed) {
         return new ConfigException(source + "=" + ConfigException.echo(value), allowed);
     }
 
@@ -196,7 +196,7 @@ public final class ClusterSpec implements MemberAddresses {
             }
             final String host = text.substring(start, end);
             if (isBracketed != host.indexOf(':') >= 0 || !HostPort.isHost(host)) {
-                throw wrong(
+                throw invalid(
                         source,
                         text,
                         "'" + ConfigException.echo(host)
@@ -216,13 +216,13 @@ public final class ClusterSpec implements MemberAddresses {
             }
             final long number = WholeNumber.parse(text.substring(start, at));
             if (number < 1 || number > max) {
-                throw wrong(source, text, what + " is out of range; it must be from 1 to " + max);
+                throw invalid(source, text, what + " is out of range; it must be from 1 to " + max);
             }
             return (int) number;
         }
 
         private ConfigException malformed() {
-            return wrong(source, text, "a member " + FORM);
+            return invalid(source, text, "a member " + FORM);
         }
     }
 }

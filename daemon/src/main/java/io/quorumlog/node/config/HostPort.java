@@ -44,7 +44,7 @@ public record HostPort(String host, int port) {
     }
 
     /** Whether the host is an IP literal rather than a name. */
-    public static boolean isAddress(final String host) {
+    public static boolean isIpLiteral(final String host) {
         return host.indexOf(':') >= 0 || looksNumeric(host);
     }
 

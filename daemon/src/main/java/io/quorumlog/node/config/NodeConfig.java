@@ -39,7 +39,7 @@ public record NodeConfig(
         boolean isDataExpected,
         String bind,
         String bindSource,
-        boolean isBindNamed,
+        boolean isBindExplicit,
         int clientListenPort,
         boolean isFsync,
         int heartbeatMs,
@@ -71,9 +71,9 @@ public record NodeConfig(
     static final int MAX_HEARTBEAT_MS = 60_000;
     public static final int MAX_ELECTION_TIMEOUT_MS = 600_000;
     /** The size of two log files, which retention always keeps. */
-    static final long LEAST_RETAIN_BYTES = 128L << 20;
+    static final long MIN_RETAIN_BYTES = 128L << 20;
 
-    static final long LEAST_RETAIN_MS = 60_000;
+    static final long MIN_RETAIN_MS = 60_000;
 
     /** This member. */
     public ClusterSpec.Member self() {

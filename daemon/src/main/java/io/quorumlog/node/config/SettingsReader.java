@@ -39,7 +39,7 @@ public final class SettingsReader {
 
     public NodeConfig read() {
         for (final Setting setting : Setting.values()) {
-            checkLetters(setting);
+            rejectControlCharacters(setting);
         }
         final int nodeId = number(Setting.NODE_ID, 1, ClusterSpec.MAX_ID);
         final ClusterSpec cluster = ClusterSpec.parse(sources.get(Setting.CLUSTER), required(Setting.CLUSTER));
@@ -49,13 +49,13 @@ public final class SettingsReader {
                     .map(member -> Integer.toString(member.id()))
                     .reduce((left, right) -> left + ", " + right)
                     .orElseThrow();
-            throw wrong(Setting.NODE_ID, "is not among the members of cluster; valid IDs: " + ids);
+            throw invalid(Setting.NODE_ID, "is not among the members of cluster; valid IDs: " + ids);
         }
         final int heartbeatMs = number(Setting.HEARTBEAT_MS, Units.DURATION, 1, NodeConfig.MAX_HEARTBEAT_MS);
         final int electionTimeoutMs =
                 number(Setting.ELECTION_TIMEOUT_MS, Units.DURATION, 2, NodeConfig.MAX_ELECTION_TIMEOUT_MS);
         if (electionTimeoutMs < 2 * heartbeatMs) {
-            throw wrong(
+            throw invalid(
                     Setting.ELECTION_TIMEOUT_MS,
                     "must be at least twice heartbeat-ms (" + heartbeatMs + "); try " + 6 * heartbeatMs);
         }
@@ -67,15 +67,15 @@ public final class SettingsReader {
                 bind(self),
                 bindSource(self),
                 values.get(Setting.BIND) != null
-                        || HostPort.isAddress(self.peer().host()),
+                        || HostPort.isIpLiteral(self.peer().host()),
                 clientListenPort(self),
                 choice(Setting.DURABILITY, "fsync", "page-cache") == 0,
                 heartbeatMs,
                 electionTimeoutMs,
                 number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),
                 new ReplicaConfig.Retained(
-                        limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.LEAST_RETAIN_BYTES),
-                        limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.LEAST_RETAIN_MS),
+                        limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
+                        limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
                         limit(Setting.RETAIN_FREE_BYTES, Units.SIZE, 1)),
                 warnings(),
                 number(Setting.MAX_LEVEL, Level.FIRST, Level.NEWEST),
@@ -106,7 +106,7 @@ public final class SettingsReader {
 
     private int inRange(final Setting setting, final long number, final int min, final int max) {
         if (number < min || number > max) {
-            throw wrong(setting, "must be a whole number from " + min + " to " + max);
+            throw invalid(setting, "must be a whole number from " + min + " to " + max);
         }
         return (int) number;
     }
@@ -115,7 +115,7 @@ public final class SettingsReader {
     private long limit(final Setting setting, final Units units, final long min) {
         final long number = units.parse(required(setting));
         if (number != 0 && number < min) {
-            throw wrong(
+            throw invalid(
                     setting,
                     "must be 0, or a whole number of at least " + min + ", or " + units.example()
                             + " that is at least as large");
@@ -143,7 +143,7 @@ public final class SettingsReader {
         final int choice = List.of(allowed).indexOf(required(setting));
         if (choice < 0) {
             final int last = allowed.length - 1;
-            throw wrong(
+            throw invalid(
                     setting,
                     "must be " + String.join(", ", List.of(allowed).subList(0, last)) + " or " + allowed[last]);
         }
@@ -151,13 +151,13 @@ public final class SettingsReader {
     }
 
     /** Rejects control characters, which are invisible but would become part of a name or number. */
-    private void checkLetters(final Setting setting) {
+    private void rejectControlCharacters(final Setting setting) {
         final String value = values.get(setting);
         for (int i = 0; value != null && i < value.length(); i++) {
             if (!Character.isISOControl(value.charAt(i))) {
                 continue;
             }
-            throw wrong(
+            throw invalid(
                     setting,
                     value.charAt(i) == '\r' && i + 1 == value.length()
                             ? "ends with a carriage return, probably from a file with Windows line endings; remove it"
@@ -167,7 +167,7 @@ public final class SettingsReader {
     }
 
     public Path dataDir() {
-        checkLetters(Setting.DATA_DIR);
+        rejectControlCharacters(Setting.DATA_DIR);
         return path(Setting.DATA_DIR, "a directory");
     }
 
@@ -180,7 +180,7 @@ public final class SettingsReader {
         } catch (final InvalidPathException impossible) {
             // Rejected below.
         }
-        throw wrong(setting, "must be the name of " + what);
+        throw invalid(setting, "must be the name of " + what);
     }
 
     private String bind(final ClusterSpec.Member self) {
@@ -190,7 +190,7 @@ public final class SettingsReader {
         }
         final String host = HostPort.withoutBrackets(value);
         if (!HostPort.isHost(host)) {
-            throw wrong(Setting.BIND, "must be a name or an IPv4 or IPv6 address, without a port");
+            throw invalid(Setting.BIND, "must be a name or an IPv4 or IPv6 address, without a port");
         }
         return host;
     }
@@ -201,7 +201,7 @@ public final class SettingsReader {
         }
         final int port = number(Setting.CLIENT_LISTEN, 1, ClusterSpec.MAX_PORT);
         if (port == self.peer().port()) {
-            throw wrong(Setting.CLIENT_LISTEN, "is this member's peer port; they must differ");
+            throw invalid(Setting.CLIENT_LISTEN, "is this member's peer port; they must differ");
         }
         return port;
     }
@@ -217,7 +217,7 @@ public final class SettingsReader {
         final String host = colon < 0 ? bind(self) : HostPort.withoutBrackets(named);
         final boolean isBare = colon >= 0 && host.indexOf(':') >= 0 && host.equals(named);
         if (port < 1 || port > ClusterSpec.MAX_PORT || isBare || !HostPort.isHost(host)) {
-            throw wrong(Setting.HTTP, "must be PORT or HOST:PORT, such as 7500 or 127.0.0.1:7500");
+            throw invalid(Setting.HTTP, "must be PORT or HOST:PORT, such as 7500 or 127.0.0.1:7500");
         }
         return new HostPort(host, (int) port);
     }
@@ -229,18 +229,18 @@ public final class SettingsReader {
     private NodeConfig.Tls tls() {
         final TlsFiles files = new TlsFiles(file(Setting.TLS_CERT), file(Setting.TLS_KEY), file(Setting.TLS_CA));
         if (files.cert() != null && files.key() == null) {
-            throw wrong(Setting.TLS_CERT, "also needs tls-key");
+            throw invalid(Setting.TLS_CERT, "also needs tls-key");
         }
         if (files.key() != null && files.cert() == null) {
-            throw wrong(Setting.TLS_KEY, "also needs tls-cert");
+            throw invalid(Setting.TLS_KEY, "also needs tls-cert");
         }
         final TlsMode clients = TlsMode.values()[choice(Setting.TLS_CLIENTS, "off", "both", "only")];
         if (clients != TlsMode.OFF && files.cert() == null) {
-            throw wrong(Setting.TLS_CLIENTS, "needs tls-cert and tls-key");
+            throw invalid(Setting.TLS_CLIENTS, "needs tls-cert and tls-key");
         }
         final TlsMode peers = TlsMode.values()[choice(Setting.TLS_PEERS, "off", "both", "only")];
         if (peers != TlsMode.OFF && (files.cert() == null || files.ca() == null)) {
-            throw wrong(Setting.TLS_PEERS, "needs tls-cert, tls-key and tls-ca");
+            throw invalid(Setting.TLS_PEERS, "needs tls-cert, tls-key and tls-ca");
         }
         return new NodeConfig.Tls(files, clients, peers);
     }
@@ -258,10 +258,10 @@ public final class SettingsReader {
             anonymous = AccessPolicy.Anonymous.values()[choice(Setting.ANONYMOUS, "any", "local", "none")];
         }
         if (hasNoAuthentication && anonymous == AccessPolicy.Anonymous.NONE) {
-            throw wrong(Setting.ANONYMOUS, "no client could log in; also set users or tls-ca");
+            throw invalid(Setting.ANONYMOUS, "no client could log in; also set users or tls-ca");
         }
         if (users == null && !takesCertificates && anonymous == AccessPolicy.Anonymous.NONE) {
-            throw wrong(
+            throw invalid(
                     Setting.TLS_CA,
                     "also turns on client authentication, but no client could log in while tls-clients is off;"
                             + " set tls-clients=both, users or anonymous=any");
@@ -276,7 +276,7 @@ public final class SettingsReader {
                 : sources.get(Setting.BIND) + "=" + ConfigException.echo(value);
     }
 
-    private ConfigException wrong(final Setting setting, final String allowed) {
+    private ConfigException invalid(final Setting setting, final String allowed) {
         return new ConfigException(sources.get(setting) + "=" + ConfigException.echo(values.get(setting)), allowed);
     }
 }

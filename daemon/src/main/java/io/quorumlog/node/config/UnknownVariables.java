@@ -18,11 +18,11 @@ public final class UnknownVariables {
      * The variables that Kubernetes sets for a service, and Docker for a linked container, whose name starts with
      * {@code quorumlog}. No setting's variable may match this pattern.
      */
-    private static final Pattern OF_OTHER_CONTAINER = Pattern.compile("QUORUMLOG\\w*?_(?:SERVICE_HOST=|SERVICE_PORT[_=]"
+    private static final Pattern CONTAINER_VARIABLE = Pattern.compile("QUORUMLOG\\w*?_(?:SERVICE_HOST=|SERVICE_PORT[_=]"
             + "|PORT_\\d+_(?:TCP|UDP|SCTP)[_=]|PORT=(?:tcp|udp|sctp)://|NAME=/|ENV_)");
 
     /** Variables of the CLI and the scripts, which may share their environment with a node. */
-    private static final List<String> OF_CLIENTS = List.of(
+    private static final List<String> CLIENT_VARIABLES = List.of(
             Setting.VARIABLE_PREFIX + "USER",
             Setting.VARIABLE_PREFIX + "PASSWORD",
             Setting.VARIABLE_PREFIX + "TLS",
@@ -41,9 +41,9 @@ public final class UnknownVariables {
             // Comparing the first letter rules out almost all unrelated variables.
             if (name.regionMatches(true, 0, Setting.VARIABLE_PREFIX, 0, 1)
                     && !variables().contains(name)
-                    && !OF_CLIENTS.contains(name)) {
+                    && !CLIENT_VARIABLES.contains(name)) {
                 final String meant = meant(name);
-                if ((meant != null || isLikeOurs(name)) && !isOfOtherContainer(name, value)) {
+                if ((meant != null || hasProductPrefix(name)) && !isContainerVariable(name, value)) {
                     lines.add(ConfigException.echo(name) + " is not a setting and is ignored; "
                             + (meant == null ? "--help lists all settings" : "did you mean " + meant + "?"));
                 }
@@ -52,19 +52,20 @@ public final class UnknownVariables {
         return lines;
     }
 
-    private static boolean isLikeOurs(final String name) {
+    private static boolean hasProductPrefix(final String name) {
         return name.regionMatches(true, 0, Setting.VARIABLE_PREFIX, 0, Setting.VARIABLE_PREFIX.length() - 1);
     }
 
-    static boolean isOfOtherContainer(final String name, final String value) {
-        return OF_OTHER_CONTAINER.matcher(name + "=" + value).lookingAt();
+    static boolean isContainerVariable(final String name, final String value) {
+        return CONTAINER_VARIABLE.matcher(name + "=" + value).lookingAt();
     }
 
     /** Returns the variable that was probably intended, or null. */
     private static String meant(final String name) {
-        final String normalized = name.toUpperCase(Locale.ROOT).replace('-', '_').replace('.', '_');
+        final String normalized =
+                name.toUpperCase(Locale.ROOT).replace('-', '_').replace('.', '_');
         final int prefix = Setting.VARIABLE_PREFIX.length() - 1;
-        if (isLikeOurs(name) && normalized.length() > prefix + 1) {
+        if (hasProductPrefix(name) && normalized.length() > prefix + 1) {
             // Match missing or extra words: DATA for DATA_DIR, or HTTP_PORT for HTTP.
             final String words = normalized.substring(prefix) + "_";
             for (final String variable : variables()) {

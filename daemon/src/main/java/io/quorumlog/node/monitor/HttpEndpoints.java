@@ -38,7 +38,7 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
         return switch (metrics.phase()) {
             case STARTING -> Reply.text(OK, "starting");
             case STOPPING -> Reply.text(OK, "stopping");
-            case RUNNING -> metrics.ask() == null ? standsStill() : Reply.text(OK, "live");
+            case RUNNING -> metrics.loopStats() == null ? stalled() : Reply.text(OK, "live");
         };
     }
 
@@ -47,8 +47,8 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
             case STARTING -> Reply.text(UNAVAILABLE, "starting");
             case STOPPING -> Reply.text(UNAVAILABLE, "stopping");
             case RUNNING -> {
-                final Figures stats = metrics.ask();
-                yield stats == null ? standsStill() : answer.apply(stats);
+                final Figures stats = metrics.loopStats();
+                yield stats == null ? stalled() : answer.apply(stats);
             }
         };
     }
@@ -73,7 +73,7 @@ public record HttpEndpoints(NodeMetrics metrics, long electionTimeoutMs) impleme
         return Reply.text(role.equals(RoleKind.LEADER.toString()) ? OK : UNAVAILABLE, role);
     }
 
-    private Reply standsStill() {
+    private Reply stalled() {
         final double seconds = metrics.stalledNs() / (double) TimeUnit.SECONDS.toNanos(1);
         return Reply.text(
                 UNAVAILABLE, String.format(Locale.ROOT, "the event loop has been stalled for %.1f s", seconds));

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * pending request.
  */
 public final class MetricsWriter {
-    private static final long REST_SECONDS = 10;
+    private static final long IDLE_TIMEOUT_SECONDS = 10;
 
     private final Supplier<byte[]> source;
     private final Runnable wakeUp;
@@ -22,7 +22,7 @@ public final class MetricsWriter {
         this.source = source;
         this.wakeUp = wakeUp;
         thread = new ThreadPoolExecutor(
-                1, 1, REST_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), MetricsWriter::thread);
+                1, 1, IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), MetricsWriter::thread);
         thread.allowCoreThreadTimeOut(true);
     }
 

@@ -64,9 +64,9 @@ public final class NodeMetrics {
     }
 
     /** Returns the event loop's statistics, or null during recovery or if the loop is stalled. */
-    Figures ask() {
+    Figures loopStats() {
         final EventLoop running = loop;
-        return running == null ? null : running.ask(ANSWER_LIMIT_NS);
+        return running == null ? null : running.requestStats(ANSWER_LIMIT_NS);
     }
 
     /** Returns how long the event loop has been stalled, or 0 if it is responsive. */
@@ -77,7 +77,7 @@ public final class NodeMetrics {
 
     /** Renders the reply to METRICS and {@code GET /metrics}. */
     public byte[] text() {
-        final Figures figures = ask();
+        final Figures figures = loopStats();
         final FlushThread flushes = flushThread;
         return MetricsText.of(new NodeFigures(
                 config.nodeId(),
@@ -85,12 +85,12 @@ public final class NodeMetrics {
                 config.isFsync() ? "fsync" : "page-cache",
                 figures,
                 figures == null ? stalledNs() : 0,
-                flushes == null ? null : flushes.figures(),
+                flushes == null ? null : flushes.stats(),
                 config.dataDir().toFile().getUsableSpace(),
                 damagedFiles.get(),
                 earliestMs(CertificateExpiry::notAfter),
                 earliestMs(CertificateExpiry::warnFrom),
-                ProcessProbe.look()));
+                ProcessProbe.sample()));
     }
 
     private long earliestMs(final Function<CertificateExpiry, Instant> moment) {

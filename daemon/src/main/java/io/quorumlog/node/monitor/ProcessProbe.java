@@ -18,7 +18,7 @@ final class ProcessProbe {
 
     private ProcessProbe() {}
 
-    static ProcessFigures look() {
+    static ProcessFigures sample() {
         final MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         final List<ProcessFigures.Collector> collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .map(each -> new ProcessFigures.Collector(

@@ -23,9 +23,8 @@ public final class BlankStateLogger {
                 : (log.isCopy() ? "this member's data is a copy" : "this member may have been wiped")
                         + ", so it votes only if every other member agrees";
         if (log.hasLostEntries()) {
-            LOG.warn(
-                    "blank=yes reason=\"entries were lost to damage: this member does not vote until a leader has"
-                            + " replaced them\"");
+            LOG.warn("blank=yes reason=\"entries were lost to damage: this member does not vote until a leader has"
+                    + " replaced them\"");
         } else if (log.isCopy()) {
             LOG.warn("blank=yes reason=\"data-dir is a copy, and may lack entries acknowledged after it was made:"
                     + " this member counts as failed until a leader has brought it up to date\"; if there is no"

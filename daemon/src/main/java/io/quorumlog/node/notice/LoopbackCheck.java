@@ -26,12 +26,12 @@ public final class LoopbackCheck {
      * given as an IP literal is taken to be intentional.
      */
     public static void begin(final NodeConfig config, final InetAddress bindAddress) {
-        if (!bindAddress.isLoopbackAddress() || HostPort.isAddress(config.bind())) {
+        if (!bindAddress.isLoopbackAddress() || HostPort.isIpLiteral(config.bind())) {
             return;
         }
         final Thread thread = new Thread(
                 () -> {
-                    if (isAnyElsewhere(config)) {
+                    if (hasRemoteMember(config)) {
                         LOG.warn(
                                 "no other machine can reach this node: host {}, from {}, resolves to {} here; set"
                                         + " bind to the address that the other members use for it, or fix this"
@@ -47,7 +47,7 @@ public final class LoopbackCheck {
     }
 
     /** Whether any other member is remote. Blocks until one name resolves to a remote address, or all names resolve. */
-    static boolean isAnyElsewhere(final NodeConfig config) {
+    static boolean hasRemoteMember(final NodeConfig config) {
         while (true) {
             boolean areAllKnown = true;
             for (final ClusterSpec.Member member : config.cluster().members()) {

@@ -15,13 +15,13 @@ public final class OriginMessages {
             return null;
         }
         return switch (opened.origin()) {
-            case ITS_OWN -> null;
+            case ORIGINAL -> null;
             case COPY, MIXED ->
                 members > 1 ? null : "data-dir is a copy; it is trusted because this is a single-node cluster";
-            case NOT_NOTED ->
+            case NO_BIRTH_FILE ->
                 "data-dir had no BIRTH file, which is used to detect copies: the data is trusted, and the file"
                         + " has been created";
-            case BIRTH_UNKNOWN ->
+            case CREATION_TIME_UNKNOWN ->
                 "neither the file system nor Java reports file creation times, so a copy of data-dir can't be"
                         + " detected: the data is trusted";
         };

@@ -15,7 +15,11 @@ public final class RetentionLogger {
 
     public static void onStart(final NodeConfig config, final ReplicaLog log, final DiskSpace disk) {
         final Retained limits = config.retained();
-        LOG.info("retention retain-bytes={} retain-ms={} retain-free-bytes={}", limits.bytes(), limits.ms(), limits.freeBytes());
+        LOG.info(
+                "retention retain-bytes={} retain-ms={} retain-free-bytes={}",
+                limits.bytes(),
+                limits.ms(),
+                limits.freeBytes());
         config.warnings().forEach(LOG::warn);
         if (limits.bytes() > disk.totalBytes()) {
             LOG.warn(

@@ -15,13 +15,13 @@ import org.slf4j.LoggerFactory;
 public final class RoleLogger {
     private static final Logger LOG = LoggerFactory.getLogger(RoleLogger.class);
 
-    private final LogRateLimiter led = new LogRateLimiter(10, TimeUnit.SECONDS.toNanos(10));
+    private final LogRateLimiter withLeader = new LogRateLimiter(10, TimeUnit.SECONDS.toNanos(10));
     private final LogRateLimiter leaderless = new LogRateLimiter(6, TimeUnit.SECONDS.toNanos(15));
 
     /** @param leaderId 0 while no leader is known */
     public void onRole(
             final long nowNs, final RoleKind role, final long term, final int leaderId, final String reason) {
-        final LogRateLimiter limiter = leaderId != 0 ? led : leaderless;
+        final LogRateLimiter limiter = leaderId != 0 ? withLeader : leaderless;
         if (limiter.permits(nowNs)) {
             LOG.info("{}{}", MemberEvents.roleText(role, term, leaderId, reason), limiter.omitted());
         }

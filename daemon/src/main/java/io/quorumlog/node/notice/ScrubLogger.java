@@ -18,7 +18,7 @@ public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, int members) im
     private static final Logger LOG = LoggerFactory.getLogger(ScrubLogger.class);
 
     @Override
-    public void onSound(final int files, final long bytes, final long elapsedNs) {
+    public void onVerified(final int files, final long bytes, final long elapsedNs) {
         LOG.info("verified files={} bytes={} ms={}", files, bytes, TimeUnit.NANOSECONDS.toMillis(elapsedNs));
     }
 
@@ -36,7 +36,7 @@ public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, int members) im
     }
 
     @Override
-    public void onGivenUp(final String reason) {
+    public void onAborted(final String reason) {
         LOG.error("old log files could not be verified: {}", reason);
     }
 }

@@ -15,12 +15,12 @@ final class EntryFormatter {
     /** The default limit on the payload bytes shown. Each byte takes at most four characters. */
     static final int MAX_SHOWN_BYTES = 200;
 
-    private final int mostShown;
+    private final int maxShownBytes;
     private final StringBuilder line = new StringBuilder();
 
     /** @param maxShown the maximum number of payload bytes to show */
     EntryFormatter(final int maxShown) {
-        this.mostShown = maxShown;
+        this.maxShownBytes = maxShown;
     }
 
     /** Returns the line, including its line feed. The result is valid until the next call. */
@@ -30,7 +30,7 @@ final class EntryFormatter {
         line.append(Instant.ofEpochMilli(entry.timestampMs())).append(' ');
         line.append(RecordKind.name(entry.kind())).append(' ');
         line.append(entry.payloadLength()).append(" \"");
-        final int shown = Math.min(entry.payloadLength(), mostShown);
+        final int shown = Math.min(entry.payloadLength(), maxShownBytes);
         final DirectBuffer bytes = entry.buffer();
         for (int i = 0; i < shown; i++) {
             append(bytes.getByte(LogRecord.HEADER_LENGTH + i));

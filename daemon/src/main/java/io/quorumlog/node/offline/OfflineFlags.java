@@ -34,9 +34,8 @@ public final class OfflineFlags {
                         + EntryFormatter.MAX_SHOWN_BYTES + " bytes")
                 .build());
         spec.addOption(OptionSpec.builder(TRUST_COPY)
-                .description(
-                        "declare that a stopped node's copied data is the newest that exists, so that the member"
-                                + " counts as if it had never lost data; use when members are permanently lost")
+                .description("declare that a stopped node's copied data is the newest that exists, so that the member"
+                        + " counts as if it had never lost data; use when members are permanently lost")
                 .build());
     }
 

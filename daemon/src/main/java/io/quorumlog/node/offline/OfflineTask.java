@@ -52,7 +52,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
         public void run(final Writer output) throws IOException {
             try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
                 final LogSurvey survey = LogSurvey.of(directory.files());
-                final Path repair = directory.repairUnderWay();
+                final Path repair = directory.pendingRepair();
                 if (survey.damage() != null) {
                     throw damage(survey, repair);
                 }
@@ -64,8 +64,8 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                     line(
                             output,
                             "at the next start",
-                            "resumes the repair started in " + repair + ": entries after index "
-                                    + survey.lastIndex() + " will come from the leader");
+                            "resumes the repair started in " + repair + ": entries after index " + survey.lastIndex()
+                                    + " will come from the leader");
                 }
                 if (survey.repair() != null) {
                     line(output, "at the next start", survey.repair());
@@ -160,7 +160,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                     throw e.getCause();
                 }
                 if (survey.damage() != null) {
-                    throw damage(survey, directory.repairUnderWay());
+                    throw damage(survey, directory.pendingRepair());
                 }
                 if (from < survey.firstIndex() && survey.firstIndex() > 1) {
                     System.err.println("quorumlog: entries below " + survey.firstIndex() + " are trimmed");

@@ -38,8 +38,9 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             OfflineTask.line(output, "entries", "up to " + log.lastIndex());
         }
         OfflineTask.line(
-                output, "trusted", "after its next start, this member uses this log to vote, lead and count"
-                        + " toward a majority");
+                output,
+                "trusted",
+                "after its next start, this member uses this log to vote, lead and count" + " toward a majority");
         OfflineTask.line(output, "beware", "entries that only other members have, or had, may be lost as a result");
     }
 
@@ -47,7 +48,7 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
     private NodeIdentity copiedMember() {
         try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
             final LogSurvey survey = LogSurvey.of(directory.files());
-            final Path repair = directory.repairUnderWay();
+            final Path repair = directory.pendingRepair();
             if (survey.damage() instanceof DamagedLogException) {
                 throw new StorageException(
                         OfflineTask.damage(survey, repair).getMessage()

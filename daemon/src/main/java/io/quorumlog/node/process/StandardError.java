@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class StandardError extends OutputStream {
     private static final int CAPACITY_BYTES = 64 * 1024;
     private static final int MASK = CAPACITY_BYTES - 1;
-    private static final int PIECE_BYTES = 4 * 1024;
+    private static final int CHUNK_BYTES = 4 * 1024;
 
     private final byte[] queue = new byte[CAPACITY_BYTES];
     private long written; // total bytes enqueued; guarded by this, like the next two
@@ -37,7 +37,7 @@ public final class StandardError extends OutputStream {
     StandardError(final OutputStream target, final LongConsumer onLost) {
         this.target = target;
         this.onLost = onLost;
-        final Thread writer = new Thread(this::passOn, "stderr");
+        final Thread writer = new Thread(this::writeLoop, "stderr");
         writer.setDaemon(true);
         writer.start();
     }
@@ -83,8 +83,8 @@ public final class StandardError extends OutputStream {
         }
     }
 
-    private void passOn() {
-        final byte[] chunk = new byte[PIECE_BYTES];
+    private void writeLoop() {
+        final byte[] chunk = new byte[CHUNK_BYTES];
         try {
             while (true) {
                 final int length = peek(chunk);

@@ -26,7 +26,7 @@ public final class CertificateWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatcher.class);
 
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final Duration PAUSE_OF_WARNINGS = Duration.ofDays(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private final TlsContext context;
     private final Map<CertificateExpiry, Instant> warned = new HashMap<>();
@@ -62,12 +62,12 @@ public final class CertificateWatcher {
 
     private void run() {
         while (true) {
-            look(Instant.now());
+            poll(Instant.now());
             LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
-    void look(final Instant now) {
+    void poll(final Instant now) {
         try {
             if (context.renew()) {
                 warned.clear();
@@ -87,7 +87,7 @@ public final class CertificateWatcher {
         final Instant last = warned.getOrDefault(expiry, Instant.MIN);
         final boolean hasExpired = now.isAfter(expiry.notAfter());
         final boolean hasJustExpired = hasExpired && !last.isAfter(expiry.notAfter());
-        if (now.isBefore(expiry.warnFrom()) || !hasJustExpired && last.isAfter(now.minus(PAUSE_OF_WARNINGS))) {
+        if (now.isBefore(expiry.warnFrom()) || !hasJustExpired && last.isAfter(now.minus(WARNING_INTERVAL))) {
             return;
         }
         warned.put(expiry, now);

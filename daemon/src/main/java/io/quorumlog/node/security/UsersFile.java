@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 final class UsersFile {
     static final int MAX_BYTES = 1 << 20;
 
-    private static final int MOST_PASSWORDS = 2;
+    private static final int MAX_PASSWORDS = 2;
     private static final int HASH_DIGITS = 64;
     private static final String CERTIFICATE = "certificate";
     /** The file name that {@code sha256sum} prints after the hash of its standard input. */
@@ -38,15 +38,15 @@ final class UsersFile {
 
     private static final String WHAT_TO_DO =
             "; use the output of: printf %s \"$password\" | sha256sum; or the word " + CERTIFICATE;
-    private static final String MARK = "\uFEFF";
-    private static final Pattern BLANKS = Pattern.compile("[\\p{Zs}\t]+");
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final Pattern SPACES = Pattern.compile("[\\p{Zs}\t]+");
     /**
      * A quoted name that contains a space, as in a personal certificate. Quotes around any other name are part of it.
      */
     private static final Pattern QUOTED_NAME = Pattern.compile("[ \\t]*\"([^\" ]+ [^\"]*)\"(?=[ \\t])");
 
     private static final Pattern HEX = Pattern.compile("[0-9a-fA-F]+");
-    private static final Map<String, Permission> RANKS =
+    private static final Map<String, Permission> PERMISSIONS =
             Map.of("read", Permission.READ, "append", Permission.APPEND, "admin", Permission.ADMIN);
 
     private final Path path;
@@ -76,10 +76,12 @@ final class UsersFile {
 
     private Users parse(final byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new ConfigException(name(path), "is too large for a users file: it has more than " + MAX_BYTES + " bytes");
+            throw new ConfigException(
+                    name(path), "is too large for a users file: it has more than " + MAX_BYTES + " bytes");
         }
         final String text = text(bytes);
-        for (final String each : text.substring(text.startsWith(MARK) ? 1 : 0).split("\r\n|\n|\r", -1)) {
+        for (final String each :
+                text.substring(text.startsWith(BYTE_ORDER_MARK) ? 1 : 0).split("\r\n|\n|\r", -1)) {
             line++;
             parseLine(each);
         }
@@ -110,7 +112,7 @@ final class UsersFile {
         if (isQuoted) {
             words.add(quoted.group(1));
         }
-        for (final String word : BLANKS.split(isQuoted ? text.substring(quoted.end()) : text)) {
+        for (final String word : SPACES.split(isQuoted ? text.substring(quoted.end()) : text)) {
             if (word.startsWith("#")) {
                 break;
             }
@@ -121,19 +123,18 @@ final class UsersFile {
         if (words.isEmpty()) {
             return;
         }
-        final Permission permission = words.size() < 2 ? null : RANKS.get(words.get(1));
+        final Permission permission = words.size() < 2 ? null : PERMISSIONS.get(words.get(1));
         if (permission == null) {
-            throw wrong("the second word must be read, append or admin, as in: app append " + CERTIFICATE);
+            throw invalid("the second word must be read, append or admin, as in: app append " + CERTIFICATE);
         }
         // The role is valid, so the first word is a name and is safe to show.
         final String name = words.get(0);
         if (name.codePoints().anyMatch(UsersFile::isHidden)) {
-            throw wrong(
-                    "the name " + ConfigException.echo(name) + " contains an invisible character; retype it");
+            throw invalid("the name " + ConfigException.echo(name) + " contains an invisible character; retype it");
         }
         final Integer previousLine = lines.putIfAbsent(name, line);
         if (previousLine != null) {
-            throw wrong("user " + ConfigException.echo(name) + " is already defined on line " + previousLine
+            throw invalid("user " + ConfigException.echo(name) + " is already defined on line " + previousLine
                     + "; put a second password after the first one, on the same line");
         }
         users.put(name, user(name, permission, words.subList(2, words.size())));
@@ -155,12 +156,12 @@ final class UsersFile {
                 passwords.add(hash(name, credential));
             }
         }
-        if (passwords.size() > MOST_PASSWORDS) {
-            throw wrong("user " + ConfigException.echo(name) + " has " + passwords.size() + " passwords; at most "
-                    + MOST_PASSWORDS + " are valid at a time");
+        if (passwords.size() > MAX_PASSWORDS) {
+            throw invalid("user " + ConfigException.echo(name) + " has " + passwords.size() + " passwords; at most "
+                    + MAX_PASSWORDS + " are valid at a time");
         }
         if (passwords.isEmpty() && !hasCertificate) {
-            throw wrong("user " + ConfigException.echo(name) + " has no password" + WHAT_TO_DO);
+            throw invalid("user " + ConfigException.echo(name) + " has no password" + WHAT_TO_DO);
         }
         return new Users.User(name, permission, passwords, hasCertificate);
     }
@@ -169,17 +170,17 @@ final class UsersFile {
         final boolean isHex = HEX.matcher(word).matches();
         if (!isHex || word.length() != HASH_DIGITS) {
             final String rule = isHex ? HASH_DIGITS + " digits, not " + word.length() : "hexadecimal digits only";
-            throw wrong("the password field of user " + ConfigException.echo(name)
+            throw invalid("the password field of user " + ConfigException.echo(name)
                     + " is not a SHA-256 hash, which has " + rule + WHAT_TO_DO);
         }
         final String hash = word.toLowerCase(Locale.ROOT);
         if (hash.equals(Users.hash(new byte[0]))) {
-            throw wrong("the password of user " + ConfigException.echo(name) + " is empty");
+            throw invalid("the password of user " + ConfigException.echo(name) + " is empty");
         }
         return hash;
     }
 
-    private ConfigException wrong(final String what) {
+    private ConfigException invalid(final String what) {
         return new ConfigException(name(path) + ", line " + line, what);
     }
 }

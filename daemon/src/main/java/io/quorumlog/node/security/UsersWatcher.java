@@ -22,16 +22,16 @@ public final class UsersWatcher {
     private record Found(Users users, String problem) {}
 
     private final NodeConfig.Clients clients;
-    private volatile AccessPolicy guard;
+    private volatile AccessPolicy accessPolicy;
     private Found seen;
-    private Found taken;
+    private Found applied;
 
     /** @throws ConfigException if the file is invalid, or no client could log in */
     UsersWatcher(final NodeConfig.Clients clients) {
         this.clients = clients;
-        taken = new Found(clients.users() == null ? null : readUsers(), null);
-        seen = taken;
-        guard = guardOf(taken.users());
+        applied = new Found(clients.users() == null ? null : readUsers(), null);
+        seen = applied;
+        accessPolicy = policyFor(applied.users());
     }
 
     /**
@@ -50,30 +50,30 @@ public final class UsersWatcher {
     }
 
     /** Returns the current policy. Thread-safe. */
-    public AccessPolicy guard() {
-        return guard;
+    public AccessPolicy accessPolicy() {
+        return accessPolicy;
     }
 
     private void run() {
         while (true) {
             LockSupport.parkNanos(PAUSE_NS);
-            look();
+            poll();
         }
     }
 
     /** Applies a change only after two consecutive reads agree, because the file may be partially written. */
-    void look() {
+    void poll() {
         final Found found = find();
         final boolean isSteady = found.equals(seen);
         seen = found;
-        if (!isSteady || found.equals(taken)) {
+        if (!isSteady || found.equals(applied)) {
             return;
         }
-        taken = found;
+        applied = found;
         if (found.problem() != null) {
             LOG.warn("{}; the previous users remain in effect", found.problem());
-        } else if (!found.users().equals(guard.users())) {
-            guard = guardOf(found.users());
+        } else if (!found.users().equals(accessPolicy.users())) {
+            accessPolicy = policyFor(found.users());
             LOG.info(
                     "{} has changed: {} users",
                     UsersFile.name(clients.users()),
@@ -91,7 +91,7 @@ public final class UsersWatcher {
 
     private Users readUsers() {
         final Users users = UsersFile.read(clients.users());
-        if (guardOf(users).servesNobody()) {
+        if (policyFor(users).servesNobody()) {
             throw new ConfigException(
                     UsersFile.name(clients.users()),
                     users.byName().isEmpty()
@@ -103,7 +103,7 @@ public final class UsersWatcher {
         return users;
     }
 
-    private AccessPolicy guardOf(final Users users) {
+    private AccessPolicy policyFor(final Users users) {
         return new AccessPolicy(clients.anonymous(), users, clients.takesCertificates());
     }
 }

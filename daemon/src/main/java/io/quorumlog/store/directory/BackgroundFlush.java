@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 final class BackgroundFlush {
     /** A higher limit makes the event loop's writes wait longer for a flush (measured from 2 to 64 MiB). */
-    static final int MOST_BYTES = 4 * StoreLayout.MIB;
+    static final int MAX_UNFLUSHED_BYTES = 4 * StoreLayout.MIB;
 
     static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -38,7 +38,7 @@ final class BackgroundFlush {
         final long counted = Math.max(1, bytes);
         final long before = writtenBytes.getAndAdd(counted);
         final long flushed = flushedBytes;
-        return before == flushed || before + counted - flushed >= MOST_BYTES;
+        return before == flushed || before + counted - flushed >= MAX_UNFLUSHED_BYTES;
     }
 
     /**
@@ -50,7 +50,7 @@ final class BackgroundFlush {
         if (unflushed == 0) {
             return Long.MAX_VALUE;
         }
-        return unflushed >= MOST_BYTES ? 0 : Math.max(0, SPACING_NS - (nanoTime.getAsLong() - flushedNs));
+        return unflushed >= MAX_UNFLUSHED_BYTES ? 0 : Math.max(0, SPACING_NS - (nanoTime.getAsLong() - flushedNs));
     }
 
     /**

@@ -46,7 +46,7 @@ final class ChronicleFiles implements StoredFiles {
     private int newest = UNKNOWN;
 
     ChronicleFiles(final Path directory) {
-        this(directory, Origin.ITS_OWN);
+        this(directory, Origin.ORIGINAL);
     }
 
     ChronicleFiles(final Path directory, final Origin origin) {
@@ -95,7 +95,7 @@ final class ChronicleFiles implements StoredFiles {
         } catch (final IOException e) {
             throw new StorageException(path + ": cannot be read: " + IoErrors.of(e), e);
         }
-        return !StoreFormat.isBegun(prefix);
+        return !StoreFormat.mayBeLogFile(prefix);
     }
 
     @Override
@@ -129,7 +129,7 @@ final class ChronicleFiles implements StoredFiles {
      */
     private static final class FileScan implements Scan {
         private final Path path;
-        private final AdvisedFile letGo; // null if pages should stay in the page cache
+        private final AdvisedFile evictPages; // null if pages should stay in the page cache
         private final FileChannel channel;
         private final long fileLength;
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -148,7 +148,7 @@ final class ChronicleFiles implements StoredFiles {
         FileScan(final Path path, final long document, final AdvisedFile advised) {
             this.path = path;
             this.document = document;
-            this.letGo = advised;
+            this.evictPages = advised;
             FileChannel opened = null;
             try {
                 opened = FileChannel.open(path, StandardOpenOption.READ);
@@ -261,7 +261,7 @@ final class ChronicleFiles implements StoredFiles {
                 allocate(wanted);
             }
             chunk = (int) Math.min(CHUNK_BYTES, fileLength);
-            letGo(start);
+            evictPages(start);
             bytes.clear();
             try {
                 while (bytes.hasRemaining() && channel.read(bytes, start + bytes.position()) >= 0) {
@@ -279,9 +279,9 @@ final class ChronicleFiles implements StoredFiles {
         }
 
         /** @param end end offset of the part that has been read, or 0 for the whole file */
-        private void letGo(final long end) {
-            if (letGo != null) {
-                letGo.doNotNeed(0, end);
+        private void evictPages(final long end) {
+            if (evictPages != null) {
+                evictPages.doNotNeed(0, end);
             }
         }
 
@@ -319,8 +319,8 @@ final class ChronicleFiles implements StoredFiles {
 
         @Override
         public void close() {
-            letGo(0);
-            CloseHelper.quietCloseAll(channel, letGo);
+            evictPages(0);
+            CloseHelper.quietCloseAll(channel, evictPages);
             free();
         }
     }

@@ -50,7 +50,7 @@ final class CopyDetector {
     static final String UNFINISHED_NAME = "BIRTH.new";
 
     /** The modification time of every BIRTH file. All file systems can store whole seconds and years from 1980 on. */
-    private static final Instant CHANGED = Instant.ofEpochSecond(TimeUnit.DAYS.toSeconds(10_957)); // 2000-01-01
+    private static final Instant FIXED_MTIME = Instant.ofEpochSecond(TimeUnit.DAYS.toSeconds(10_957)); // 2000-01-01
 
     /** Maximum time between two renewals while the log grows. */
     static final long SPACING_NS = TimeUnit.MINUTES.toNanos(1);
@@ -66,14 +66,14 @@ final class CopyDetector {
 
     private final Path directory;
     private final Path path;
-    private final Births births;
+    private final CreationTimes creationTimes;
     private final LongSupplier nanoTime;
-    private long madeFor = RecordStream.NONE; // position of the anchor
-    private long madeNs;
-    private Thread aside; // runs the latest renewal; null before the first
+    private long anchorPosition = RecordStream.NONE; // position of the anchor
+    private long renewedNs;
+    private Thread renewalThread; // runs the latest renewal; null before the first
 
     /** Looks up the creation time of a file. */
-    interface Births {
+    interface CreationTimes {
         Instant of(Path file) throws IOException;
     }
 
@@ -81,12 +81,12 @@ final class CopyDetector {
         this(directory, file -> attributes(file).creationTime().toInstant(), nanoTime);
     }
 
-    CopyDetector(final Path directory, final Births creationTimes, final LongSupplier nanoTime) {
+    CopyDetector(final Path directory, final CreationTimes creationTimes, final LongSupplier nanoTime) {
         this.directory = directory;
-        this.births = creationTimes;
+        this.creationTimes = creationTimes;
         this.nanoTime = nanoTime;
         path = directory.resolve(NAME);
-        madeNs = nanoTime.getAsLong();
+        renewedNs = nanoTime.getAsLong();
     }
 
     private static BasicFileAttributes attributes(final Path file) throws IOException {
@@ -105,7 +105,7 @@ final class CopyDetector {
             if (!text.matches()) {
                 return Origin.COPY; // An interrupted copy: a node never leaves a partial file.
             }
-            final Instant found = birth(path);
+            final Instant found = creationTime(path);
             final boolean isTimeKnown = text.group(1) != null && found != null;
             final LogAnchor anchor = LogAnchor.parse(content);
             if (isTimeKnown && (!isSame(instant(text), found) || isLogFileReplaced(anchor, content))) {
@@ -114,9 +114,9 @@ final class CopyDetector {
             if (anchor != null && !anchor.isReachedBy(new ChronicleFiles(directory))) {
                 return isTimeKnown && hasFileCreatedAfter(found, anchor) ? Origin.COPY : Origin.MIXED;
             }
-            return isTimeKnown ? Origin.ITS_OWN : Origin.BIRTH_UNKNOWN;
+            return isTimeKnown ? Origin.ORIGINAL : Origin.CREATION_TIME_UNKNOWN;
         } catch (final NoSuchFileException e) {
-            return Origin.NOT_NOTED;
+            return Origin.NO_BIRTH_FILE;
         } catch (final IOException e) {
             throw failed("read", e);
         }
@@ -127,14 +127,16 @@ final class CopyDetector {
         return anchor != null
                 && created.find()
                 && Files.exists(logFile(anchor))
-                && !isSame(instant(created), births.of(logFile(anchor)));
+                && !isSame(instant(created), creationTimes.of(logFile(anchor)));
     }
 
     /** Damage never creates a file, so such a file shows that a restore has removed the end of the log. */
     private boolean hasFileCreatedAfter(final Instant birthFileCreated, final LogAnchor anchor) throws IOException {
         for (final int file : new ChronicleFiles(directory).numbers()) {
             if (file <= anchor.file()
-                    && births.of(directory.resolve(FileCycle.fileName(file))).isAfter(birthFileCreated)) {
+                    && creationTimes
+                            .of(directory.resolve(FileCycle.fileName(file)))
+                            .isAfter(birthFileCreated)) {
                 return true;
             }
         }
@@ -154,9 +156,9 @@ final class CopyDetector {
     }
 
     /** Returns the creation time of a file whose modification time is {@link #FIXED_MTIME}, or null if unknown. */
-    private Instant birth(final Path file) throws IOException {
-        final Instant created = births.of(file);
-        return created.equals(CHANGED) || created.getEpochSecond() <= 0 ? null : created;
+    private Instant creationTime(final Path file) throws IOException {
+        final Instant created = creationTimes.of(file);
+        return created.equals(FIXED_MTIME) || created.getEpochSecond() <= 0 ? null : created;
     }
 
     /**
@@ -168,7 +170,8 @@ final class CopyDetector {
         while (unit < NANOS_PER_SECOND && found.getNano() % (unit * 10L) == 0) {
             unit *= 10;
         }
-        return recorded.getEpochSecond() == found.getEpochSecond() && recorded.getNano() / unit == found.getNano() / unit;
+        return recorded.getEpochSecond() == found.getEpochSecond()
+                && recorded.getNano() / unit == found.getNano() / unit;
     }
 
     /**
@@ -177,9 +180,9 @@ final class CopyDetector {
      * @param hardState position of a flushed hard-state record, or {@link RecordStream#NONE}
      * @throws StorageException on failure; the old file remains and is as valid as before
      */
-    void make(final long hardState) {
-        madeFor = hardState;
-        madeNs = nanoTime.getAsLong();
+    void recreate(final long hardState) {
+        anchorPosition = hardState;
+        renewedNs = nanoTime.getAsLong();
         write(hardState);
     }
 
@@ -188,7 +191,7 @@ final class CopyDetector {
                 hardState == RecordStream.NONE ? null : LogAnchor.at(new ChronicleFiles(directory), hardState);
         try {
             final Instant created = write(true, anchor);
-            final Instant found = created == null ? null : birth(path);
+            final Instant found = created == null ? null : creationTime(path);
             if (created != null && (found == null || !isSame(created, found))) {
                 // Windows gives a file the creation time of the file that it replaces, which makes the time useless.
                 write(false, anchor);
@@ -205,24 +208,26 @@ final class CopyDetector {
         Files.deleteIfExists(unfinished); // Reusing an old file would keep its creation time.
         final Instant created;
         try (FileChannel channel = FileChannel.open(unfinished, CREATE, TRUNCATE_EXISTING, WRITE)) {
-            setChanged(unfinished);
-            created = recordsTime ? birth(unfinished) : null;
+            setFixedMtime(unfinished);
+            created = recordsTime ? creationTime(unfinished) : null;
             final String content = (created == null ? UNKNOWN : text(created)) + "\n"
                     + (anchor == null ? "" : anchor.line())
-                    + (anchor == null || created == null ? "" : "file " + text(births.of(logFile(anchor))) + "\n");
+                    + (anchor == null || created == null
+                            ? ""
+                            : "file " + text(creationTimes.of(logFile(anchor))) + "\n");
             final ByteBuffer text = ByteBuffer.wrap((content + EXPLANATION).getBytes(US_ASCII));
             while (text.hasRemaining()) {
                 channel.write(text);
             }
-            setChanged(unfinished);
+            setFixedMtime(unfinished);
             channel.force(true);
         }
         Files.move(unfinished, path, ATOMIC_MOVE);
         return created;
     }
 
-    private static void setChanged(final Path file) throws IOException {
-        Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(FileTime.from(CHANGED), null, null);
+    private static void setFixedMtime(final Path file) throws IOException {
+        Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(FileTime.from(FIXED_MTIME), null, null);
     }
 
     /**
@@ -230,10 +235,10 @@ final class CopyDetector {
      * has passed. Returns false while a renewal is in progress.
      */
     boolean isDue(final long hardState) {
-        return hardState > madeFor
-                && (RecordStream.file(hardState) != RecordStream.file(madeFor)
-                        || nanoTime.getAsLong() - madeNs >= SPACING_NS)
-                && (aside == null || !aside.isAlive());
+        return hardState > anchorPosition
+                && (RecordStream.file(hardState) != RecordStream.file(anchorPosition)
+                        || nanoTime.getAsLong() - renewedNs >= SPACING_NS)
+                && (renewalThread == null || !renewalThread.isAlive());
     }
 
     /**
@@ -241,20 +246,20 @@ final class CopyDetector {
      * the log's flushes.
      */
     void renew(final long hardState) {
-        madeFor = hardState;
-        madeNs = nanoTime.getAsLong();
-        aside = new Thread(() -> renewIfOwn(hardState), "birth-note");
-        aside.setDaemon(true);
-        aside.start();
+        anchorPosition = hardState;
+        renewedNs = nanoTime.getAsLong();
+        renewalThread = new Thread(() -> renewIfOwn(hardState), "birth-note");
+        renewalThread.setDaemon(true);
+        renewalThread.start();
     }
 
     /** Re-creates the BIRTH file during shutdown. */
     void renewAtEnd(final long hardState) {
         try {
-            if (aside != null) {
-                aside.join();
+            if (renewalThread != null) {
+                renewalThread.join();
             }
-            renewIfOwn(Math.max(hardState, madeFor));
+            renewIfOwn(Math.max(hardState, anchorPosition));
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -39,31 +39,32 @@ public final class DamageRepair {
 
     private final Path directory;
     private final StoredFiles files;
-    private Path aside; // null unless a repair is pending
+    private Path repairDirectory; // null unless a repair is pending
     private String damage = "an earlier startup found the log damaged";
 
     public DamageRepair(final Path directory, final StoredFiles files) {
         this.directory = directory;
         this.files = files;
-        aside = underWay(directory);
+        repairDirectory = findPending(directory);
     }
 
     /**
      * Returns the directory of a repair that the log does not record yet, or null. Directories of earlier repairs are
      * ignored, because the operator may have removed some of them, perhaps to free space for this repair.
      */
-    static Path underWay(final Path directory) {
+    static Path findPending(final Path directory) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, PREFIX + "*" + PARTIAL)) {
             final Iterator<Path> paths = found.iterator();
             return paths.hasNext() ? paths.next() : null;
         } catch (final IOException | DirectoryIteratorException e) {
-            throw new StorageException("data directory " + directory + ": cannot be listed: " + IoErrors.beneath(e), e);
+            throw new StorageException(
+                    "data directory " + directory + ": cannot be listed: " + IoErrors.ofRootCause(e), e);
         }
     }
 
     /** Whether this or an earlier startup removed records, and the log does not record that yet. */
-    boolean isUnderWay() {
-        return aside != null;
+    boolean isPending() {
+        return repairDirectory != null;
     }
 
     /**
@@ -93,7 +94,7 @@ public final class DamageRepair {
                 copy(cutFile);
                 cut(cutFile, offset - StoreFormat.DOCUMENT_HEADER_LENGTH);
             }
-            FileForce.forceDirectory(aside);
+            FileForce.forceDirectory(repairDirectory);
             FileForce.forceDirectory(directory);
         } catch (final IOException e) {
             throw new StorageException(damage + "; the damaged files can't be set aside: " + IoErrors.of(e), e);
@@ -101,14 +102,14 @@ public final class DamageRepair {
     }
 
     private void begin() throws IOException {
-        if (aside == null) {
+        if (repairDirectory == null) {
             int n = 1;
             while (Files.exists(path(n, ""))) {
                 n++;
             }
             Files.createDirectory(path(n, PARTIAL));
             FileForce.forceDirectory(directory);
-            aside = path(n, PARTIAL);
+            repairDirectory = path(n, PARTIAL);
         }
         // The log will no longer reach the marked position. The deletion is flushed with the other changes.
         Files.deleteIfExists(directory.resolve(FlushMarker.NAME));
@@ -116,11 +117,11 @@ public final class DamageRepair {
 
     /** Copies a file to the repair directory. An existing complete copy is kept: it shows the file before a crash. */
     private void copy(final int file) throws IOException {
-        final Path target = aside.resolve(FileCycle.fileName(file));
+        final Path target = repairDirectory.resolve(FileCycle.fileName(file));
         if (Files.exists(target)) {
             return;
         }
-        final Path unfinished = aside.resolve(FileCycle.fileName(file) + COPYING);
+        final Path unfinished = repairDirectory.resolve(FileCycle.fileName(file) + COPYING);
         try (FileChannel from = FileChannel.open(directory.resolve(FileCycle.fileName(file)), READ);
                 FileChannel to = FileChannel.open(unfinished, CREATE, WRITE, TRUNCATE_EXISTING)) {
             final long size = from.size();
@@ -133,11 +134,11 @@ public final class DamageRepair {
     }
 
     private void move(final int file) throws IOException {
-        Path target = aside.resolve(FileCycle.fileName(file));
+        Path target = repairDirectory.resolve(FileCycle.fileName(file));
         // The name is taken if the log was repaired, continued, and was found damaged again before it could record the
         // repair.
         for (int n = 2; Files.exists(target); n++) {
-            target = aside.resolve(FileCycle.fileName(file) + "-" + n);
+            target = repairDirectory.resolve(FileCycle.fileName(file) + "-" + n);
         }
         Files.move(directory.resolve(FileCycle.fileName(file)), target, ATOMIC_MOVE);
     }
@@ -155,14 +156,15 @@ public final class DamageRepair {
      * @return a description of the repair for the operator
      */
     String finish() {
-        final Path done = aside.resolveSibling(aside.getFileName().toString().replace(PARTIAL, ""));
+        final Path done = repairDirectory.resolveSibling(
+                repairDirectory.getFileName().toString().replace(PARTIAL, ""));
         try {
-            Files.move(aside, done, ATOMIC_MOVE);
+            Files.move(repairDirectory, done, ATOMIC_MOVE);
         } catch (final IOException e) {
-            throw new StorageException(aside + ": can't be renamed: " + IoErrors.of(e), e);
+            throw new StorageException(repairDirectory + ": can't be renamed: " + IoErrors.of(e), e);
         }
         FileForce.forceDirectory(directory);
-        aside = null;
+        repairDirectory = null;
         return damage + "; the damaged files are now in " + done
                 + ", and the removed entries will be fetched from the leader";
     }

@@ -40,9 +40,9 @@ public final class FlushThread {
     private final LogSpace space;
     private final Force force;
     private final DirectoryWatch directory;
-    private final CopyDetector birthNote;
-    private final PageCacheLimiter cachedPages; // flush thread only
-    private final FlushMarker flushedNote;
+    private final CopyDetector copyDetector;
+    private final PageCacheLimiter pageCacheLimiter; // flush thread only
+    private final FlushMarker flushMarker;
     private final BackgroundFlush background;
     private final LongSupplier nanoTime;
     private final Histogram flushTimes = new Histogram();
@@ -80,7 +80,7 @@ public final class FlushThread {
         this(
                 log.records(),
                 new FileForce(log.directory()),
-                log.birthNote(),
+                log.copyDetector(),
                 pageCache,
                 wakeUp,
                 onFailure,
@@ -97,13 +97,13 @@ public final class FlushThread {
             final LongSupplier nanoTime) {
         this.stream = stream;
         space = stream.space();
-        cachedPages = stream.cachedPages();
-        flushedNote = stream.flushedNote();
+        pageCacheLimiter = stream.newPageCacheLimiter();
+        flushMarker = stream.flushMarker();
         background = new BackgroundFlush(nanoTime);
         this.nanoTime = nanoTime;
         this.force = force;
         directory = stream.watch();
-        this.birthNote = copyDetector;
+        this.copyDetector = copyDetector;
         this.pageCache = pageCache;
         this.wakeUp = wakeUp;
         this.onFailure = onFailure;
@@ -165,7 +165,7 @@ public final class FlushThread {
     }
 
     /** The durations and total size of the flushes so far. Any thread. */
-    public FlushFigures figures() {
+    public FlushFigures stats() {
         return new FlushFigures(flushTimes.copy(), flushedBytes);
     }
 
@@ -210,7 +210,7 @@ public final class FlushThread {
         } catch (final Throwable t) {
             onFailure.accept(new StorageException("flush thread: " + t, t));
         } finally {
-            CloseHelper.quietCloseAll(cachedPages, force::close);
+            CloseHelper.quietCloseAll(pageCacheLimiter, force::close);
         }
     }
 
@@ -231,11 +231,11 @@ public final class FlushThread {
             } else if (background.dueInNs() == 0) {
                 flush(durableSeq, writtenByLoop);
             }
-            cachedPages.skipTo(space.oldestFile());
-            cachedPages.letGo(space.currentFile(), space.end());
-            flushedNote.writeIfDue();
-            if (last || birthNote.isDue(flushedHardState)) {
-                renewBirthNote(last);
+            pageCacheLimiter.skipTo(space.oldestFile());
+            pageCacheLimiter.evict(space.currentFile(), space.end());
+            flushMarker.writeIfDue();
+            if (last || copyDetector.isDue(flushedHardState)) {
+                renewBirthFile(last);
             }
             if (last) {
                 return;
@@ -249,19 +249,19 @@ public final class FlushThread {
         }
     }
 
-    private void renewBirthNote(final boolean last) {
+    private void renewBirthFile(final boolean last) {
         // Otherwise a copy that has replaced the directory might look like the original from now on.
         directory.check();
         if (last) {
-            birthNote.renewAtEnd(flushedHardState);
+            copyDetector.renewAtEnd(flushedHardState);
         } else {
-            birthNote.renew(flushedHardState);
+            copyDetector.renew(flushedHardState);
         }
     }
 
     /** Nanoseconds until timed work is due. */
     private long dueInNs() {
-        return Math.min(space.dueInNs(), Math.min(flushedNote.dueInNs(), background.dueInNs()));
+        return Math.min(space.dueInNs(), Math.min(flushMarker.dueInNs(), background.dueInNs()));
     }
 
     private void maintainSpace() {

@@ -81,7 +81,7 @@ public final class LogDirectory implements AutoCloseable {
     private final Path directory;
     private final FileChannel lockChannel;
     private final Object lockKey;
-    private final CopyDetector birthNote;
+    private final CopyDetector copyDetector;
     private Origin origin;
     private final ChronicleFiles files;
 
@@ -89,8 +89,8 @@ public final class LogDirectory implements AutoCloseable {
         this.directory = directory;
         this.lockChannel = lockChannel;
         this.lockKey = lockKey;
-        birthNote = new CopyDetector(directory, System::nanoTime);
-        origin = birthNote.origin();
+        copyDetector = new CopyDetector(directory, System::nanoTime);
+        origin = copyDetector.origin();
         files = new ChronicleFiles(directory, origin);
     }
 
@@ -143,22 +143,22 @@ public final class LogDirectory implements AutoCloseable {
     RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair) {
         final Path verify = directory.resolve(VERIFY_NAME);
         final boolean isToBeVerified = Files.exists(verify);
-        final int filesRead = isToBeVerified || repair.isUnderWay() ? Integer.MAX_VALUE : FILES_READ;
+        final int filesRead = isToBeVerified || repair.isPending() ? Integer.MAX_VALUE : FILES_READ;
         // No other member remembers what a single-member cluster has promised, so its copy is trusted.
         final boolean isUntrustedCopy =
                 origin == Origin.COPY && identity.membership().size() > 1;
         long cutAt = Long.MAX_VALUE;
         while (true) {
             try {
-                final RecoveredLog recovered = repair.isUnderWay()
+                final RecoveredLog recovered = repair.isPending()
                         ? Recovery.recoverCut(files, identity)
                         : Recovery.recover(files, identity, filesRead);
-                if (isToBeVerified && recovered.areIndexesRight()) {
+                if (isToBeVerified && recovered.areIndexesValid()) {
                     delete(verify);
-                } else if (!isToBeVerified && !recovered.areIndexesRight()) {
+                } else if (!isToBeVerified && !recovered.areIndexesValid()) {
                     verifyAtNextStart("a closed file's index is not that of its entries");
                 }
-                if (!repair.isUnderWay()) {
+                if (!repair.isPending()) {
                     origin = origin.forLevel(recovered.level());
                     return origin.isRestored() && identity.membership().size() > 1 ? recovered.asCopy() : recovered;
                 }
@@ -169,17 +169,17 @@ public final class LogDirectory implements AutoCloseable {
                 // damage.
                 repair.cutOff(recovered.keptEnd());
             } catch (final DamagedLogException e) {
-                if (!canBeMadeGood(e, identity, origin) || e.position() >= cutAt) {
+                if (!isRepairable(e, identity, origin) || e.position() >= cutAt) {
                     throw e;
                 }
                 cutAt = e.position();
                 repair.cutOff(e);
             } catch (final ForeignLogException e) {
                 // An unused log comes from a first start with a wrong ID or member list that has since been corrected.
-                if (repair.isUnderWay() || !Recovery.isUnused(files)) {
+                if (repair.isPending() || !Recovery.isUnused(files)) {
                     throw e;
                 }
-                removeBehind(RecordStream.NONE);
+                removeAfter(RecordStream.NONE);
             }
         }
     }
@@ -190,9 +190,9 @@ public final class LogDirectory implements AutoCloseable {
      * proves that a cluster existed. A member that remembers nothing might bootstrap a new cluster with other members
      * that lost their logs.
      */
-    static boolean canBeMadeGood(final DamagedLogException damage, final NodeIdentity identity, final Origin origin) {
+    static boolean isRepairable(final DamagedLogException damage, final NodeIdentity identity, final Origin origin) {
         return damage.position() != RecordStream.NONE
-                && damage.soundIndex() > 0
+                && damage.lastIntactIndex() > 0
                 && identity.membership().size()
                         >= (origin == Origin.COPY ? SMALLEST_CLUSTER_WITH_OTHERS : SMALLEST_CLUSTER_THAT_REPAIRS);
     }
@@ -235,7 +235,7 @@ public final class LogDirectory implements AutoCloseable {
             }
             final String why = Files.exists(lock)
                     ? "cannot be opened: " + IoErrors.of(e)
-                    : "cannot be created: " + IoErrors.ofMaking(lock, SETTING, e);
+                    : "cannot be created: " + IoErrors.ofCreating(lock, SETTING, e);
             throw new StorageException(lock + ": " + why, e);
         } catch (final StorageException e) {
             CloseHelper.quietClose(channel);
@@ -259,7 +259,9 @@ public final class LogDirectory implements AutoCloseable {
             }
         } catch (final IOException e) {
             throw new StorageException(
-                    "data directory " + directory + ": cannot be created: " + IoErrors.ofMaking(directory, SETTING, e), e);
+                    "data directory " + directory + ": cannot be created: "
+                            + IoErrors.ofCreating(directory, SETTING, e),
+                    e);
         }
         if (!Files.isWritable(directory) || !Files.isExecutable(directory)) {
             throw unusable(
@@ -320,8 +322,8 @@ public final class LogDirectory implements AutoCloseable {
         return origin;
     }
 
-    CopyDetector birthNote() {
-        return birthNote;
+    CopyDetector copyDetector() {
+        return copyDetector;
     }
 
     /** The log's files, for recovery. */
@@ -342,7 +344,7 @@ public final class LogDirectory implements AutoCloseable {
             final long flushedBefore,
             final int maxRecordBytes,
             final SpaceReserve reserve) {
-        final long kept = removeBehind(endPosition);
+        final long kept = removeAfter(endPosition);
         int[] numbers = files.numbers();
         final boolean isNew = kept == RecordStream.NONE;
         final int current = isNew ? FileCycle.FIRST : RecordStream.file(kept);
@@ -374,7 +376,7 @@ public final class LogDirectory implements AutoCloseable {
      * Removes everything after a position and returns the log's new end. If no record remains in the position's file,
      * that is the end of the previous file.
      */
-    private long removeBehind(final long endPosition) {
+    private long removeAfter(final long endPosition) {
         final int[] numbers = files.numbers();
         for (int i = numbers.length - 1; i >= 0; i--) {
             final int file = numbers[i];

@@ -88,7 +88,7 @@ public final class OfflineDirectory implements AutoCloseable {
     public boolean isCopy(final LogSurvey survey) {
         return origin == Origin.COPY
                 || survey.damage() == null
-                        && repairUnderWay() == null
+                        && pendingRepair() == null
                         && origin.forLevel(survey.level()).isRestored();
     }
 
@@ -97,8 +97,8 @@ public final class OfflineDirectory implements AutoCloseable {
      * does not record that yet. The log may look intact because it was already truncated, but the next startup resumes
      * the repair.
      */
-    public Path repairUnderWay() {
-        return DamageRepair.underWay(directory);
+    public Path pendingRepair() {
+        return DamageRepair.findPending(directory);
     }
 
     /** Length of a file, including zeros that are only reserved. */

@@ -43,8 +43,8 @@ public final class OpenedLog implements AutoCloseable {
             force.forceFile(stream.currentFile());
         }
         FileForce.forceDirectory(directory.path());
-        final String repaired = repair.isUnderWay() ? repair.finish() : null;
-        directory.birthNote().make(stream.lastHardState());
+        final String repaired = repair.isPending() ? repair.finish() : null;
+        directory.copyDetector().recreate(stream.lastHardState());
         return repaired;
     }
 
@@ -53,8 +53,8 @@ public final class OpenedLog implements AutoCloseable {
         return directory.origin();
     }
 
-    CopyDetector birthNote() {
-        return directory.birthNote();
+    CopyDetector copyDetector() {
+        return directory.copyDetector();
     }
 
     /**

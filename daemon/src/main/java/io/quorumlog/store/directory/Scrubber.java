@@ -24,7 +24,7 @@ public final class Scrubber implements AutoCloseable {
     /** Bytes read between two pauses, which takes about 0.5 ms. */
     private static final int PORTION_BYTES = StoreLayout.MIB;
 
-    private static final int RESTS = 3;
+    private static final int PAUSE_FACTOR = 3;
 
     private static final long CLOSE_LIMIT_MS = 1_000;
 
@@ -47,7 +47,7 @@ public final class Scrubber implements AutoCloseable {
     /** Receives the result once, on the scrubber's thread. A scrub that is closed early reports nothing. */
     public interface Listener {
         /** All files are intact. */
-        void onSound(int files, long bytes, long elapsedNs);
+        void onVerified(int files, long bytes, long elapsedNs);
 
         /**
          * A file is damaged.
@@ -58,7 +58,7 @@ public final class Scrubber implements AutoCloseable {
         void onDamage(DamagedLogException damage, boolean isRepairable);
 
         /** The files cannot be read, at least for now. */
-        void onGivenUp(String why);
+        void onAborted(String why);
     }
 
     /** Creates a scrubber for the files, if any, that were not read when the log was opened. */
@@ -121,16 +121,16 @@ public final class Scrubber implements AutoCloseable {
         } catch (final StoppedException e) {
             return;
         } catch (final DamagedLogException e) {
-            listener.onDamage(e, LogDirectory.canBeMadeGood(e, identity, Origin.ITS_OWN));
+            listener.onDamage(e, LogDirectory.isRepairable(e, identity, Origin.ORIGINAL));
             return;
         } catch (final StorageException e) {
-            listener.onGivenUp(e.getMessage());
+            listener.onAborted(e.getMessage());
             return;
         } catch (final OutOfMemoryError e) {
-            listener.onGivenUp("not enough memory is available");
+            listener.onAborted("not enough memory is available");
             return;
         }
-        listener.onSound(verified, bytes, System.nanoTime() - startedNs);
+        listener.onVerified(verified, bytes, System.nanoTime() - startedNs);
     }
 
     /** Returns the number of files read. */
@@ -159,16 +159,16 @@ public final class Scrubber implements AutoCloseable {
         portionBytes += length;
         if (portionBytes >= PORTION_BYTES) {
             portionBytes = 0;
-            rest();
+            pause();
         }
         if (isStopping) {
             throw new StoppedException();
         }
     }
 
-    private void rest() {
+    private void pause() {
         final long now = System.nanoTime();
-        final long until = now + RESTS * (now - workedFromNs);
+        final long until = now + PAUSE_FACTOR * (now - workedFromNs);
         for (long left = until - now; left > 0 && !isStopping; left = until - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }

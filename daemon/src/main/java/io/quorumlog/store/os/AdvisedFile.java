@@ -34,7 +34,7 @@ public final class AdvisedFile implements AutoCloseable {
     private void advise(final long from, final long length, final int advice) {
         if (!isOpened) {
             isOpened = true;
-            descriptor = LibC.isThere() ? LibC.open(path, LibC.O_RDONLY) : NONE;
+            descriptor = LibC.isAvailable() ? LibC.open(path, LibC.O_RDONLY) : NONE;
         }
         if (descriptor >= 0) {
             LibC.posixFadvise(descriptor, from, length, advice);

@@ -58,7 +58,7 @@ public final class FileSpace {
             }
         } catch (final IOException e) {
             if (freeBytes() >= to - from) {
-                if (IoErrors.isWantOfRoom(e)) {
+                if (IoErrors.isOutOfSpace(e)) {
                     throw new NoSpaceException(directory, IoErrors.of(e), e);
                 }
                 throw new StorageException(path + ": cannot reserve " + (to - from) + " bytes: " + IoErrors.of(e), e);
@@ -72,7 +72,7 @@ public final class FileSpace {
      *
      * @return whether the file system reserved them
      */
-    public boolean allocateBehind(final String name, final long from, final long to) {
+    public boolean allocateBeyondEnd(final String name, final long from, final long to) {
         return fallocate(directory.resolve(name), LibC.FALLOC_FL_KEEP_SIZE, from, to);
     }
 

@@ -20,7 +20,7 @@ public final class FreeSpace {
     private final long diskBytes;
     private volatile long bytes;
 
-    private long lookedNs; // flush thread only
+    private long refreshedNs; // flush thread only
 
     /** @throws StorageException if the file system cannot be queried */
     public FreeSpace(final Path directory, final LongSupplier nanoTime) {
@@ -32,7 +32,7 @@ public final class FreeSpace {
         } catch (final IOException e) {
             throw new StorageException("data directory " + directory + ": " + IoErrors.of(e), e);
         }
-        lookedNs = nanoTime.getAsLong();
+        refreshedNs = nanoTime.getAsLong();
     }
 
     /** Size of the file system. */
@@ -47,12 +47,12 @@ public final class FreeSpace {
 
     /** Nanoseconds until the next measurement is due. */
     public long dueInNs() {
-        return Math.max(0, SPACING_NS - (nanoTime.getAsLong() - lookedNs));
+        return Math.max(0, SPACING_NS - (nanoTime.getAsLong() - refreshedNs));
     }
 
     /** Measures the free space. Flush thread only. */
-    public void look() {
-        lookedNs = nanoTime.getAsLong();
+    public void refresh() {
+        refreshedNs = nanoTime.getAsLong();
         try {
             bytes = disk.getUsableSpace();
         } catch (final IOException e) {

@@ -21,7 +21,7 @@ public final class IoErrors {
      * Describes the root cause, which holds the operating system's error. A library's own exception says only what the
      * library was doing.
      */
-    public static String beneath(final Throwable thrown) {
+    public static String ofRootCause(final Throwable thrown) {
         Throwable cause = thrown;
         while (cause.getCause() != null) {
             cause = cause.getCause();
@@ -35,7 +35,7 @@ public final class IoErrors {
      *
      * @param setting the setting that specifies the path
      */
-    public static String ofMaking(final Path path, final String setting, final IOException e) {
+    public static String ofCreating(final Path path, final String setting, final IOException e) {
         final Path parent = path.toAbsolutePath().getParent();
         final String choose = "choose another " + setting;
         if (e instanceof NoSuchFileException && parent != null) {
@@ -43,7 +43,7 @@ public final class IoErrors {
                     ? "the file system of " + parent + " does not allow new files; " + choose
                     : "its parent directory does not exist; create it first, or " + choose;
         }
-        final Path file = fileAmong(parent);
+        final Path file = nonDirectoryAncestor(parent);
         if (file != null) {
             return file + " is a file, not a directory; " + choose;
         }
@@ -51,7 +51,7 @@ public final class IoErrors {
     }
 
     /** Returns the nearest existing path among this path and its ancestors if that is not a directory, else null. */
-    private static Path fileAmong(final Path path) {
+    private static Path nonDirectoryAncestor(final Path path) {
         Path existing = path;
         while (existing != null && !Files.exists(existing)) {
             existing = existing.getParent();
@@ -67,21 +67,21 @@ public final class IoErrors {
         if (e instanceof NoSuchFileException) {
             return "no such file";
         }
-        final String reason = said(e);
+        final String reason = systemMessage(e);
         return e instanceof FileSystemException f && f.getFile() != null && reason.equals(LibC.errorText(LibC.ENOSPC))
-                ? ofNoPlaceFor(Path.of(f.getFile()), reason)
+                ? ofNoSpace(Path.of(f.getFile()), reason)
                 : reason;
     }
 
     /** Whether the disk is full or the user's quota is exhausted. */
-    static boolean isWantOfRoom(final IOException e) {
-        final String reason = said(e);
+    static boolean isOutOfSpace(final IOException e) {
+        final String reason = systemMessage(e);
         return reason.equals(LibC.errorText(LibC.ENOSPC)) || reason.equals(LibC.errorText(LibC.EDQUOT));
     }
 
     /** Whether the file system does not support the operation. */
-    public static boolean isNotOffered(final IOException e) {
-        final String reason = said(e);
+    public static boolean isUnsupported(final IOException e) {
+        final String reason = systemMessage(e);
         return reason.equals(LibC.errorText(LibC.EINVAL))
                 || reason.equals(LibC.errorText(LibC.EOPNOTSUPP))
                 || reason.equals(LibC.errorText(LibC.ENOSYS))
@@ -97,13 +97,13 @@ public final class IoErrors {
         }
     }
 
-    private static String said(final IOException e) {
+    private static String systemMessage(final IOException e) {
         final String reason = e instanceof FileSystemException f ? f.getReason() : null;
         return String.valueOf(reason == null ? e.getMessage() : reason);
     }
 
     /** Distinguishes a lack of inodes from a lack of bytes. The operating system reports both as ENOSPC. */
-    private static String ofNoPlaceFor(final Path file, final String reason) {
+    private static String ofNoSpace(final Path file, final String reason) {
         Path existing = file.toAbsolutePath();
         while (!Files.exists(existing)) {
             existing = existing.getParent();

@@ -53,7 +53,7 @@ public final class LibC {
      * Whether the functions can be called. This requires jffi to extract its native library to a directory that allows
      * execution.
      */
-    static boolean isThere() {
+    static boolean isAvailable() {
         return FAILURE == null;
     }
 

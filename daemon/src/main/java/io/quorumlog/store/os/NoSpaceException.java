@@ -17,6 +17,8 @@ public final class NoSpaceException extends StorageException {
 
     /** @param reason why the operating system refuses to allocate even though bytes are free */
     NoSpaceException(final Path directory, final String reason, final Throwable cause) {
-        super("data directory " + directory + ": the log can't grow: " + reason + "; free up disk space and restart", cause);
+        super(
+                "data directory " + directory + ": the log can't grow: " + reason + "; free up disk space and restart",
+                cause);
     }
 }

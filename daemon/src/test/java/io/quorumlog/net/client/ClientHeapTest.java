@@ -33,8 +33,8 @@ final class ClientHeapTest {
 
         final ClientHeap.Share stranger = fill(0, true);
 
-        assertFalse(heap.mayGo(user));
-        assertTrue(heap.mayGo(stranger));
+        assertFalse(heap.isEvictable(user));
+        assertTrue(heap.isEvictable(stranger));
         assertTrue(heap.hasRoom(0));
         heap.close(stranger);
         assertFalse(heap.isOverfull());
@@ -47,9 +47,9 @@ final class ClientHeapTest {
 
         final ClientHeap.Share stuck = fill(RECORD_BYTES, false);
 
-        assertTrue(heap.mayGo(stuck));
-        assertFalse(heap.mayGo(resting));
-        assertFalse(heap.mayGo(newcomer));
+        assertTrue(heap.isEvictable(stuck));
+        assertFalse(heap.isEvictable(resting));
+        assertFalse(heap.isEvictable(newcomer));
     }
 
     @Test

@@ -61,7 +61,7 @@ class DeadClientDetectorTest {
 
     private Set<InetSocketAddress> look(final String rows) throws IOException {
         Files.writeString(file, HEADING + rows);
-        nowNs += NetLimits.VANISHED_LOOK_NS;
+        nowNs += NetLimits.DEAD_CLIENT_SCAN_NS;
         assertEquals(Set.of(), vanished.fireTimers(nowNs, true)); // it begins, and comes back by the wake-up
         return vanished.fireTimers(nowNs, true);
     }
@@ -156,7 +156,7 @@ class DeadClientDetectorTest {
 
     @Test
     void nobodyLooksWhereNobodyIsConnected() {
-        nowNs += 10 * NetLimits.VANISHED_LOOK_NS;
+        nowNs += 10 * NetLimits.DEAD_CLIENT_SCAN_NS;
 
         vanished.fireTimers(nowNs, false);
 

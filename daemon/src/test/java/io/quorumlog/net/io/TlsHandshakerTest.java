@@ -74,7 +74,7 @@ final class TlsHandshakerTest {
         return socket;
     }
 
-    private TlsHandshaker.Passed awaitNext() {
+    private TlsHandshaker.Result awaitNext() {
         return await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(TestNode.PATIENCE)
@@ -90,12 +90,12 @@ final class TlsHandshakerTest {
     void guestCountsFromItsArrivalUntilTheLoopTakesIt() throws IOException {
         guest("PING\r\n".getBytes(StandardCharsets.US_ASCII));
         guest(new byte[0]);
-        assertEquals(2, gate.guests());
+        assertEquals(2, gate.pendingCount());
 
         gate.start();
 
-        assertNotNull(awaitNext().wire());
-        assertEquals(1, gate.guests());
+        assertNotNull(awaitNext().transport());
+        assertEquals(1, gate.pendingCount());
     }
 
     @Test
@@ -108,7 +108,7 @@ final class TlsHandshakerTest {
 
         assertEquals(-1, gone.getInputStream().read());
         assertEquals(TLS_HANDSHAKE, waiting.getInputStream().read());
-        assertNull(awaitNext().wire());
+        assertNull(awaitNext().transport());
     }
 
     @Test

@@ -55,7 +55,7 @@ class HostResolverTest {
         assertEquals(1, wakeups);
         assertTrue(lookup.isDone(1));
         assertArrayEquals(FIRST, lookup.take());
-        assertFalse(lookup.isUnderWay());
+        assertFalse(lookup.isPending());
     }
 
     @Test

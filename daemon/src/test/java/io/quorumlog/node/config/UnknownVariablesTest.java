@@ -76,7 +76,7 @@ final class UnknownVariablesTest {
     void noServiceSetsASetting() {
         for (final Setting setting : Setting.values()) {
             for (final String value : OF_SERVICE.values()) {
-                assertFalse(UnknownVariables.isOfOtherContainer(setting.environmentVariable(), value), setting.name());
+                assertFalse(UnknownVariables.isContainerVariable(setting.environmentVariable(), value), setting.name());
             }
         }
     }

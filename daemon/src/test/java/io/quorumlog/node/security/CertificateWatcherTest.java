@@ -64,7 +64,7 @@ final class CertificateWatcherTest {
 
     private static List<String> linesOf(final CertificateWatcher watch, final Instant at) {
         try (LogCapture capture = LogCapture.begin()) {
-            watch.look(at);
+            watch.poll(at);
             return capture.lines();
         }
     }

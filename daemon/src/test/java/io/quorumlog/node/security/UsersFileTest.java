@@ -130,7 +130,8 @@ final class UsersFileTest {
                 refusal("\ufeffapp read " + ONE, UTF_16LE));
         assertEquals(": is not valid UTF-8; save it as UTF-8", refusal("j\u00f6rg read " + ONE, ISO_8859_1));
         assertEquals(
-                ": is too large for a users file: it has more than 1048576 bytes", refusal("#".repeat(1 << 20) + "\n", UTF_8));
+                ": is too large for a users file: it has more than 1048576 bytes",
+                refusal("#".repeat(1 << 20) + "\n", UTF_8));
     }
 
     @Test

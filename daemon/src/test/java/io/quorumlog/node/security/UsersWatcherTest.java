@@ -57,12 +57,12 @@ final class UsersWatcherTest {
     }
 
     private static Set<String> names(final UsersWatcher watch) {
-        return watch.guard().users().byName().keySet();
+        return watch.accessPolicy().users().byName().keySet();
     }
 
     private static void lookTwice(final UsersWatcher watch) {
-        watch.look();
-        watch.look();
+        watch.poll();
+        watch.poll();
     }
 
     @Test
@@ -72,12 +72,12 @@ final class UsersWatcherTest {
         assertEquals(Set.of("app", "ops"), names(watch));
 
         write("app append " + HASH);
-        watch.look();
+        watch.poll();
         assertEquals(Set.of("app", "ops"), names(watch), "the rest may still be written");
         write("app append " + HASH, "new admin " + HASH);
-        watch.look();
+        watch.poll();
         assertEquals(Set.of("app", "ops"), names(watch));
-        watch.look();
+        watch.poll();
 
         assertEquals(Set.of("app", "new"), names(watch));
         assertEquals(List.of("users=" + file + " has changed: 2 users"), logged.lines());
@@ -87,12 +87,12 @@ final class UsersWatcherTest {
     void nothingIsSaidOrMadeWhileNobodyChanges() throws IOException {
         write("app append " + HASH);
         final UsersWatcher watch = watch();
-        final AccessPolicy guard = watch.guard();
+        final AccessPolicy guard = watch.accessPolicy();
 
         write("# a remark", "app\tappend " + HASH);
         lookTwice(watch);
 
-        assertSame(guard, watch.guard());
+        assertSame(guard, watch.accessPolicy());
         assertEquals(List.of(), logged.lines());
     }
 
@@ -100,7 +100,7 @@ final class UsersWatcherTest {
     void wrongFileLeavesTheUsersAsTheyWereAndIsSaidOnce() throws IOException {
         write("app append " + HASH);
         final UsersWatcher watch = watch();
-        final AccessPolicy guard = watch.guard();
+        final AccessPolicy guard = watch.accessPolicy();
 
         write("app append secret");
         lookTwice(watch);
@@ -112,16 +112,18 @@ final class UsersWatcherTest {
         write("app append " + HASH);
         lookTwice(watch);
 
-        assertSame(guard, watch.guard());
+        assertSame(guard, watch.accessPolicy());
         final List<String> lines = logged.lines();
         assertEquals(3, lines.size(), lines::toString);
         assertTrue(lines.get(0).contains(", line 1: the password field of user app"), lines.get(0));
         assertTrue(lines.get(1).contains(": contains no users, so no client could log in"), lines.get(1));
         assertTrue(lines.get(2).contains(": can't be read: no such file"), lines.get(2));
-        assertTrue(lines.stream().allMatch(line -> line.endsWith("; the previous users remain in effect")), lines::toString);
+        assertTrue(
+                lines.stream().allMatch(line -> line.endsWith("; the previous users remain in effect")),
+                lines::toString);
         write("app read " + HASH);
         lookTwice(watch);
-        assertNotSame(guard, watch.guard());
+        assertNotSame(guard, watch.accessPolicy());
     }
 
     /** As Kubernetes gives out a secret: the file is a link into a directory that is itself a link. */

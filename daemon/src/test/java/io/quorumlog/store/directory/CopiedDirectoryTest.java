@@ -43,8 +43,8 @@ class CopiedDirectoryTest {
     @BeforeAll
     static void writeALog() throws IOException {
         written = new WrittenLog(source, trimmed);
-        new CopyDetector(source, System::nanoTime).make(RecordStream.NONE);
-        assumeTrue(new CopyDetector(source, System::nanoTime).origin() == Origin.ITS_OWN, "no births are known here");
+        new CopyDetector(source, System::nanoTime).recreate(RecordStream.NONE);
+        assumeTrue(new CopyDetector(source, System::nanoTime).origin() == Origin.ORIGINAL, "no births are known here");
     }
 
     @BeforeEach
@@ -82,7 +82,7 @@ class CopiedDirectoryTest {
             assertNull(opened.finishStart());
         }
         try (OpenedLog opened = open()) {
-            assertEquals(Origin.ITS_OWN, opened.origin());
+            assertEquals(Origin.ORIGINAL, opened.origin());
             final ReplicaLog log = log(opened);
             assertCopy(log);
             assertEquals(written.last().after().entries().size(), log.lastIndex());

@@ -30,15 +30,16 @@ class CopyDetectorTest {
 
     private final AtomicLong nowNs = new AtomicLong(7);
 
-    private CopyDetector note(final Path of, final CopyDetector.Births births) {
+    private CopyDetector note(final Path of, final CopyDetector.CreationTimes births) {
         return new CopyDetector(of, births, nowNs::get);
     }
 
     private Path make(final String name) throws IOException {
         final Path made = Files.createDirectory(directory.resolve(name));
-        new CopyDetector(made, System::nanoTime).make(NONE);
+        new CopyDetector(made, System::nanoTime).recreate(NONE);
         assumeTrue(
-                new CopyDetector(made, System::nanoTime).origin() != Origin.BIRTH_UNKNOWN, "no births are known here");
+                new CopyDetector(made, System::nanoTime).origin() != Origin.CREATION_TIME_UNKNOWN,
+                "no births are known here");
         return made;
     }
 
@@ -54,11 +55,11 @@ class CopyDetectorTest {
 
         assertEquals(Origin.COPY, new CopyDetector(copy, System::nanoTime).origin());
         assertEquals(
-                Origin.ITS_OWN,
+                Origin.ORIGINAL,
                 new CopyDetector(Files.move(original, directory.resolve("moved")), System::nanoTime).origin());
-        new CopyDetector(copy, System::nanoTime).make(NONE);
-        assertEquals(Origin.ITS_OWN, new CopyDetector(copy, System::nanoTime).origin(), "a start on it has ended");
-        assertEquals(Origin.NOT_NOTED, new CopyDetector(directory, System::nanoTime).origin());
+        new CopyDetector(copy, System::nanoTime).recreate(NONE);
+        assertEquals(Origin.ORIGINAL, new CopyDetector(copy, System::nanoTime).origin(), "a start on it has ended");
+        assertEquals(Origin.NO_BIRTH_FILE, new CopyDetector(directory, System::nanoTime).origin());
     }
 
     /** As {@code cp} does it, which writes into the files that are there. */
@@ -68,7 +69,7 @@ class CopyDetectorTest {
         final byte[] lastNight = Files.readAllBytes(original.resolve(CopyDetector.NAME));
         final CopyDetector note = new CopyDetector(original, System::nanoTime);
         note.renewAtEnd(NONE);
-        assertEquals(Origin.ITS_OWN, note.origin());
+        assertEquals(Origin.ORIGINAL, note.origin());
 
         Files.write(original.resolve(CopyDetector.NAME), lastNight);
         assertEquals(Origin.COPY, note.origin());
@@ -82,21 +83,23 @@ class CopyDetectorTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whereNoBirthIsKnownNobodyIsACopy(final boolean isLastChangeGiven) throws IOException {
-        final CopyDetector.Births none =
+        final CopyDetector.CreationTimes none =
                 file -> isLastChangeGiven ? Files.getLastModifiedTime(file).toInstant() : Instant.EPOCH;
         final Path original = Files.createDirectory(directory.resolve("original"));
         final Path copy = Files.createDirectory(directory.resolve("copy"));
         final CopyDetector note = note(original, none);
-        note.make(NONE);
+        note.recreate(NONE);
         copy(original, copy);
 
-        assertEquals(Origin.BIRTH_UNKNOWN, note.origin());
-        assertEquals(Origin.BIRTH_UNKNOWN, note(copy, none).origin());
+        assertEquals(Origin.CREATION_TIME_UNKNOWN, note.origin());
+        assertEquals(Origin.CREATION_TIME_UNKNOWN, note(copy, none).origin());
         assertEquals(
-                Origin.BIRTH_UNKNOWN, new CopyDetector(original, System::nanoTime).origin(), "by a newer Java, too");
+                Origin.CREATION_TIME_UNKNOWN,
+                new CopyDetector(original, System::nanoTime).origin(),
+                "by a newer Java, too");
 
         final Path known = make("known");
-        assertEquals(Origin.BIRTH_UNKNOWN, note(known, none).origin(), "by an older Java");
+        assertEquals(Origin.CREATION_TIME_UNKNOWN, note(known, none).origin(), "by an older Java");
     }
 
     /** As Windows does. */
@@ -105,9 +108,9 @@ class CopyDetectorTest {
         final CopyDetector note =
                 note(directory, file -> file.endsWith(CopyDetector.NAME) ? BORN : BORN.plusSeconds(nowNs.get()));
 
-        note.make(NONE);
+        note.recreate(NONE);
 
-        assertEquals(Origin.BIRTH_UNKNOWN, note.origin());
+        assertEquals(Origin.CREATION_TIME_UNKNOWN, note.origin());
     }
 
     @ParameterizedTest
@@ -136,7 +139,7 @@ class CopyDetectorTest {
     @Test
     void itIsRenewedForEachFileAndEveryMinuteWhileTheLogGrows() {
         final CopyDetector note = note(directory, file -> BORN);
-        note.make(NONE);
+        note.recreate(NONE);
         assertFalse(note.isDue(NONE));
         final long first = RecordStream.position(1, 50_000);
         assertTrue(note.isDue(first));
@@ -158,6 +161,6 @@ class CopyDetectorTest {
 
         note.renewAtEnd(NONE);
 
-        assertEquals(Origin.ITS_OWN, note.origin());
+        assertEquals(Origin.ORIGINAL, note.origin());
     }
 }

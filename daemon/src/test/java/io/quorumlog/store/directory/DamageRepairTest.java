@@ -286,7 +286,7 @@ class DamageRepairTest {
 
         final DamagedLogException refusal = assertThrows(DamagedLogException.class, this::open);
 
-        assertEquals(0, refusal.soundIndex());
+        assertEquals(0, refusal.lastIntactIndex());
         assertEquals(List.of(1, 2, 3), numbersIn(directory));
         assertFalse(Files.exists(directory.resolve("damaged-1.partial")));
     }
@@ -307,7 +307,7 @@ class DamageRepairTest {
                 assertEquals(log.hasLostEntries(), log.lastIndex() < ENTRIES, what);
                 assertEntriesTo((int) log.lastIndex(), log);
             } catch (final DamagedLogException e) {
-                assertEquals(0, e.soundIndex(), what);
+                assertEquals(0, e.lastIntactIndex(), what);
             }
             delete(directory);
         }

@@ -305,19 +305,20 @@ class EveryDamageTest {
                         WrittenLog.IDENTITY,
                         new Scrubber.Listener() {
                             @Override
-                            public void onSound(final int count, final long bytes, final long elapsedNs) {
+                            public void onVerified(final int count, final long bytes, final long elapsedNs) {
                                 verdict.append("sound");
                             }
 
                             @Override
                             public void onDamage(final DamagedLogException damage, final boolean canBeMadeGood) {
                                 assertEquals(expected.hole, damage.position(), expected.what);
-                                assertEquals(expected.contents().entries().size(), damage.soundIndex(), expected.what);
+                                assertEquals(
+                                        expected.contents().entries().size(), damage.lastIntactIndex(), expected.what);
                                 verdict.append("damaged");
                             }
 
                             @Override
-                            public void onGivenUp(final String why) {
+                            public void onAborted(final String why) {
                                 verdict.append(why);
                             }
                         },
@@ -332,7 +333,7 @@ class EveryDamageTest {
                 + (expected.contents().entries().size() + 1) + " ";
         assertTrue(damage.getMessage().startsWith(place), () -> expected.what + ": " + damage.getMessage());
         assertEquals(expected.hole, damage.position(), expected.what);
-        assertEquals(expected.contents().entries().size(), damage.soundIndex(), expected.what);
+        assertEquals(expected.contents().entries().size(), damage.lastIntactIndex(), expected.what);
     }
 
     private static void assertKept(final Expected expected, final RecoveredLog recovered, final LogSurvey survey) {

@@ -71,7 +71,7 @@ class FlushThreadTest {
     private void start(final boolean pageCache) {
 
         final CopyDetector birthNote = new CopyDetector(fixture.directory, nowNs::get);
-        birthNote.make(RecordStream.NONE); // as a start does
+        birthNote.recreate(RecordStream.NONE); // as a start does
         flusher = new FlushThread(fixture.stream, force, birthNote, pageCache, this::wakeUp, failures::add, nowNs::get);
         flusher.start();
     }
@@ -272,7 +272,7 @@ class FlushThreadTest {
     void pageCacheModeFlushesWhenMuchIsWritten() {
         force.gate.release(1000);
         start(true);
-        for (int written = 0; written < BackgroundFlush.MOST_BYTES; written += 100_000) {
+        for (int written = 0; written < BackgroundFlush.MAX_UNFLUSHED_BYTES; written += 100_000) {
             await().until(fixture.stream::isSpaceReserved);
             fixture.append(fixture.stream.lastSeq() + 1, 100_000);
             flusher.request(fixture.stream.lastSeq(), false);

@@ -269,7 +269,8 @@ class LogDirectoryTest {
         locked.close();
 
         assertEquals(
-                "data directory " + directory + ": " + name + " is not a file of this log; move it out of the directory",
+                "data directory " + directory + ": " + name
+                        + " is not a file of this log; move it out of the directory",
                 message);
         assertArrayEquals(new byte[] {1, 2, 3}, Files.readAllBytes(stray));
     }

@@ -88,6 +88,7 @@ final class OfflineDirectoryTest {
         Files.createFile(directory.resolve("19701301-000000R.cq4"));
 
         assertRefused("19701301-000000R.cq4 is not a file of this log; move it out of the directory");
-        assertRefused("19701301-000000R.cq4 is not a file of this log; move it out of the directory"); // the lock is free
+        assertRefused(
+                "19701301-000000R.cq4 is not a file of this log; move it out of the directory"); // the lock is free
     }
 }

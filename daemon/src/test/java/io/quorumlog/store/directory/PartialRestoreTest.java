@@ -185,6 +185,6 @@ class PartialRestoreTest {
         run(false, 100);
         Files.delete(data.resolve(FileCycle.fileName(1)));
 
-        assertEquals(Origin.ITS_OWN, new CopyDetector(data, System::nanoTime).origin());
+        assertEquals(Origin.ORIGINAL, new CopyDetector(data, System::nanoTime).origin());
     }
 }

@@ -55,7 +55,7 @@ class ScrubberTest {
         private long readBytes;
 
         @Override
-        public void onSound(final int count, final long bytes, final long elapsedNs) {
+        public void onVerified(final int count, final long bytes, final long elapsedNs) {
             readBytes = bytes;
             files.complete(count);
         }
@@ -67,7 +67,7 @@ class ScrubberTest {
         }
 
         @Override
-        public void onGivenUp(final String why) {
+        public void onAborted(final String why) {
             files.completeExceptionally(new StorageException(why));
         }
 
@@ -165,7 +165,7 @@ class ScrubberTest {
         Files.write(file, bytes);
         for (int start = 0; start < 3; start++) {
             try (OpenedLog opened = open()) {
-                assertFalse(opened.recovered().areIndexesRight());
+                assertFalse(opened.recovered().areIndexesValid());
                 assertEquals(start == 0, opened.recovered().report().unread() > 0);
             }
         }

@@ -141,10 +141,9 @@ record Options(
         spec.addOption(OptionSpec.builder("--timeout")
                 .paramLabel("S")
                 .type(String.class)
-                .description(
-                        "time limit per command in seconds, plus any block time; by default, a command fails after"
-                                + " making no progress for "
-                                + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + " s")
+                .description("time limit per command in seconds, plus any block time; by default, a command fails after"
+                        + " making no progress for "
+                        + QuorumLogClient.DEFAULT_TIMEOUT.toSeconds() + " s")
                 .build());
         for (AccessOptions.Flag flag : AccessOptions.Flag.values()) {
             spec.addOption(OptionSpec.builder(flag.text())
@@ -217,6 +216,7 @@ record Options(
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw wrong("--timeout '" + text + "': must be a number of seconds, greater than 0 and at most " + MOST_SECONDS);
+        throw wrong(
+                "--timeout '" + text + "': must be a number of seconds, greater than 0 and at most " + MOST_SECONDS);
     }
 }

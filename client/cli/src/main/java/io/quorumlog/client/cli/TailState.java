@@ -28,8 +28,7 @@ final class TailState {
         try {
             file = Path.of(text).toAbsolutePath();
             if (file.getFileName() == null || !Files.isWritable(file.getParent())) {
-                throw new CommandRunner.CommandFailure(
-                        "can't write " + text + ": can't create files in its directory");
+                throw new CommandRunner.CommandFailure("can't write " + text + ": can't create files in its directory");
             }
             if (Files.notExists(file)) {
                 return;
@@ -61,8 +60,8 @@ final class TailState {
     /** @throws CommandRunner.CommandFailure if the file tells of another cluster's log. */
     void checkCluster(String id) {
         if (!id.isEmpty() && !clusterId.isEmpty() && !id.equals(clusterId)) {
-            throw new CommandRunner.CommandFailure(file + " belongs to cluster " + clusterId + ", but this is cluster " + id
-                    + ": delete the file to start over, or check --servers");
+            throw new CommandRunner.CommandFailure(file + " belongs to cluster " + clusterId + ", but this is cluster "
+                    + id + ": delete the file to start over, or check --servers");
         }
         clusterId = id.isEmpty() ? clusterId : id;
     }

@@ -69,7 +69,9 @@ final class RequestGuard {
         String host = request.header("Host");
         if (host == null || !names.contains(name(host))) {
             throw new Refusal(
-                    421, "this console only accepts requests for localhost:" + port + "; add a host name with --allow-host NAME");
+                    421,
+                    "this console only accepts requests for localhost:" + port
+                            + "; add a host name with --allow-host NAME");
         }
         boolean isPost = request.method().equals("POST");
         if ((isPost || request.hasHeader("Origin")) && !isOrigin(request.header("Origin"), host)) {

@@ -622,7 +622,9 @@ class ClientMainTest {
             return isTrim;
         });
         assertEquals(1, command("trim", "4"));
-        assertTrue(errors().contains("the request may or may not take effect") && !errors().contains("the entry"), errors());
+        assertTrue(
+                errors().contains("the request may or may not take effect") && !errors().contains("the entry"),
+                errors());
     }
 
     @Test

@@ -75,8 +75,7 @@ class GuardedConsoleTest {
                 Browser.Answer answer = other.get(path);
                 assertEquals(403, answer.status(), path);
                 assertEquals(
-                        "{\"text\":\"refused: open the full URL that scripts/client web printed\"}",
-                        answer.body());
+                        "{\"text\":\"refused: open the full URL that scripts/client web printed\"}", answer.body());
             }
         }
     }

@@ -28,8 +28,7 @@ record SavedSettings(DataDirectory data) {
         try {
             return Optional.of(parse(Files.readString(file, StandardCharsets.ISO_8859_1)));
         } catch (IOException | IllegalArgumentException e) {
-            throw CommandException.failure(
-                    file + " is malformed; delete it, and specify the settings again");
+            throw CommandException.failure(file + " is malformed; delete it, and specify the settings again");
         }
     }
 

@@ -73,8 +73,8 @@ record StartCommand(Installation installation, Environment environment, Terminal
                 ? "scripts/client"
                 : "scripts/client --servers " + String.join(",", addresses);
         PrintStream out = terminal.out();
-        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "already running" : "running") + ", node "
-                + leader + " is the leader. Clients connect to:");
+        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "already running" : "running")
+                + ", node " + leader + " is the leader. Clients connect to:");
         addresses.forEach(address -> out.println("  " + address));
         out.println("Next, try:");
         out.println("  " + client + " append \"hello\"");

@@ -15,8 +15,8 @@ record StartPlan(Topology topology, Map<Integer, OsProcess> running) {
         Topology last = existing.orElse(Topology.DEFAULT);
         int nodes = arguments.isEmpty() ? last.nodes() : parseSize(arguments.get(0));
         if (existing.isPresent() && nodes != last.nodes()) {
-            throw CommandException.failure(
-                    data.path() + " holds a cluster of " + last.nodes() + " node(s); delete it with scripts/cluster wipe");
+            throw CommandException.failure(data.path() + " holds a cluster of " + last.nodes()
+                    + " node(s); delete it with scripts/cluster wipe");
         }
         int clientPort = port(environment, "CLIENT_PORT", last.firstClientPort());
         int peerPort = port(environment, "PEER_PORT", last.firstPeerPort());

@@ -79,7 +79,9 @@ final class ClusterMainTest {
     void startDoesNotResizeACluster() throws Exception {
         recordTwoNodes();
 
-        assertEquals(failure(data + " holds a cluster of 2 node(s); delete it with scripts/cluster wipe"), run("start", "3"));
+        assertEquals(
+                failure(data + " holds a cluster of 2 node(s); delete it with scripts/cluster wipe"),
+                run("start", "3"));
     }
 
     @Test
@@ -91,7 +93,8 @@ final class ClusterMainTest {
     @ValueSource(strings = {"kill", "pause", "resume", "restart"})
     void nodeCommandsNeedAClusterAndOneOfItsIds(String command) throws Exception {
         assertEquals(
-                failure("there is no cluster in " + data + "; create one with scripts/cluster start"), run(command, "1"));
+                failure("there is no cluster in " + data + "; create one with scripts/cluster start"),
+                run(command, "1"));
 
         recordTwoNodes();
         assertEquals(usageError("ID=3: must be a whole number from 1 to 2"), run(command, "3"));
