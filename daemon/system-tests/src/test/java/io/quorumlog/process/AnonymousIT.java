@@ -16,8 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 final class AnonymousIT {
     private static final RespClient.Failure DENIED = new RespClient.Failure(
-            "DENIED this node serves only its own machine, because neither users nor tls-ca is set; set one of them, or"
-                    + " anonymous=any if the network is yours");
+            "DENIED this node serves only local clients, because neither users nor tls-ca is set; set one of them, or"
+                    + " set anonymous=any if you trust the network");
 
     /** Sends lines to a port of its own machine, and fails if the answer is not the one that is expected. */
     private static final String ASK = """
@@ -72,8 +72,8 @@ final class AnonymousIT {
     }
 
     private String warningOfPeerPort() {
-        return "tls-peers=off: whoever reaches port " + cluster.peerPort(1)
-                + " can take a member's place; only tls-peers=only guards it";
+        return "tls-peers=off: anyone who can reach port " + cluster.peerPort(1)
+                + " can impersonate a member; set tls-peers=only to prevent this";
     }
 
     private List<String> warnings() {
@@ -94,8 +94,8 @@ final class AnonymousIT {
         }
 
         assertEquals(
-                List.of("neither users nor tls-ca is set: whoever reaches ports " + cluster.peerPort(1) + " and "
-                        + cluster.clientPort(1) + " of 0.0.0.0 can read the log and change it; set one of them, or keep"
+                List.of("neither users nor tls-ca is set: anyone who can reach ports " + cluster.peerPort(1) + " and "
+                        + cluster.clientPort(1) + " on 0.0.0.0 can read and modify the log; set one of them, or keep"
                         + " both ports inside a trusted network"),
                 warnings());
     }

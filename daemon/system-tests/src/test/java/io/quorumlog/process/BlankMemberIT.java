@@ -88,8 +88,8 @@ final class BlankMemberIT {
                 "the leader to say so",
                 () -> cluster.node(cluster.leader())
                         .output()
-                        .matches("(?s).* ERROR member " + wiped + " lacks entry \\d+ of " + LARGE_BYTES + " bytes, .*"
-                                + "set it to what it was, at least " + LARGE_BYTES + ".*"));
+                        .matches("(?s).* ERROR member " + wiped + " needs entry \\d+ of " + LARGE_BYTES + " bytes, .*"
+                                + "restore the previous value, at least " + LARGE_BYTES + ".*"));
         assertEquals(small + 1, cluster.append("and goes on"));
         assertTrue(cluster.figure(wiped, "commit_index") < small);
 

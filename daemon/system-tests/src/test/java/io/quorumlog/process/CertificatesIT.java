@@ -96,7 +96,7 @@ final class CertificatesIT {
                         "localhost.crt", "rw-r--r--",
                         "localhost.key", "rw-------"),
                 permissions());
-        assertTrue(made.said.contains("\nKeep ca.key away from the nodes"), made.said);
+        assertTrue(made.said.contains("\nKeep ca.key off the nodes"), made.said);
         for (final String name : List.of("localhost", "client")) {
             verify(name, "sslclient");
             assertTrue(Files.readString(certificates.resolve(name + ".key")).startsWith("-----BEGIN PRIVATE KEY-----"));
@@ -180,7 +180,7 @@ final class CertificatesIT {
 
         final Outcome others = run("10.0.0.1,node1");
         assertEquals(1, others.status);
-        assertTrue(others.said.endsWith("delete it to have it made anew\n"), others.said);
+        assertTrue(others.said.endsWith("delete it and run this command again\n"), others.said);
         final Outcome otherKind = run("--client", "10.0.0.1");
         assertEquals(1, otherKind.status);
         assertEquals(after.get("10.0.0.1.crt"), contents().get("10.0.0.1.crt"));
@@ -223,7 +223,7 @@ final class CertificatesIT {
 
         final Outcome refused = run("node1", "node2");
         assertEquals(1, refused.status);
-        assertTrue(refused.said.endsWith("--renew makes all anew\n"), refused.said);
+        assertTrue(refused.said.endsWith("use --renew to renew it and all certificates\n"), refused.said);
         assertEquals(before, contents());
         assertEquals(0, run("--days", "50", "node2").status);
         Files.delete(certificates.resolve("node2.key"));
@@ -257,7 +257,7 @@ final class CertificatesIT {
             *.example.com                | '*.example.com': must be one machine's name
             node1,,node2                 | '': must be one machine's name
             --cluster 1=node1            | --cluster: '1=node1' must be id=host:peerPort:clientPort
-            --cluster                    | --cluster: its value is missing
+            --cluster                    | --cluster: requires a value
             --client a/b                 | --client 'a/b': must be a name without
             --client ../x                | --client '../x': must be a name without
             --client ca                  | 'ca' can't be used
@@ -271,7 +271,7 @@ final class CertificatesIT {
         assertEquals(2, refused.status, refused.said);
         assertEquals(1, refused.said.lines().count(), refused.said);
         assertTrue(refused.said.startsWith("certificates: " + expected), refused.said);
-        assertTrue(refused.said.endsWith("; scripts/certificates --help says more\n"), refused.said);
+        assertTrue(refused.said.endsWith("; see scripts/certificates --help\n"), refused.said);
         assertFalse(Files.exists(certificates));
     }
 
@@ -285,7 +285,7 @@ final class CertificatesIT {
 
         final Outcome refused = run();
         assertEquals(
-                new Outcome(1, "", "certificates: there is no openssl on the path; install OpenSSL or LibreSSL\n"),
+                new Outcome(1, "", "certificates: openssl was not found on the PATH; install OpenSSL or LibreSSL\n"),
                 refused);
         assertFalse(Files.exists(certificates));
         final Outcome helped = run("--help");
@@ -315,7 +315,7 @@ final class CertificatesIT {
         final Outcome refused = run();
 
         assertEquals(1, refused.status);
-        assertTrue(refused.said.endsWith("certificates: openssl x509 failed; above, it says why\n"), refused.said);
+        assertTrue(refused.said.endsWith("certificates: openssl x509 failed; see its output above\n"), refused.said);
         assertEquals(Map.of("ca.crt", "cut off"), contents());
     }
 

@@ -35,8 +35,8 @@ class ChangedTimeoutIT {
         ProcessCluster.pass(REST);
         assertEquals(term, cluster.term(), cluster.node(other)::output);
 
-        assertSays(changed, "member " + other + " has election-timeout-ms=300, this member " + LONG_MS);
-        assertSays(other, "member " + changed + " has election-timeout-ms=" + LONG_MS + ", this member 300");
+        assertSays(changed, "member " + other + " has election-timeout-ms=300, but this member has " + LONG_MS);
+        assertSays(other, "member " + changed + " has election-timeout-ms=" + LONG_MS + ", but this member has 300");
     }
 
     private void assertSays(final int id, final String text) {
@@ -46,6 +46,6 @@ class ChangedTimeoutIT {
                 .filter(line -> line.contains(" WARN ") && line.contains(text))
                 .toList();
         assertEquals(1, warnings.size(), cluster.node(id)::output);
-        assertTrue(warnings.get(0).contains("set the same on all members"), warnings::toString);
+        assertTrue(warnings.get(0).contains("set the same value on all members"), warnings::toString);
     }
 }

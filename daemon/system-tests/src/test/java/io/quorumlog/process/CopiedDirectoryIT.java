@@ -158,7 +158,7 @@ final class CopiedDirectoryIT {
         ProcessCluster.pass(Duration.ofSeconds(1)); // several election timeouts
         assertEquals(0, cluster.leader());
         final String refusal = trustCopy(1, 1);
-        assertTrue(refusal.contains("another process uses it"), refusal);
+        assertTrue(refusal.contains("another process is using it"), refusal);
 
         for (int id = 1; id <= 2; id++) {
             assertEquals(0, cluster.terminate(id));
@@ -175,7 +175,7 @@ final class CopiedDirectoryIT {
 
         final NodeProcess third = cluster.start(3);
         assertEquals(1, third.awaitExit(), third::output);
-        assertTrue(third.outputTail(1).contains("one of the two has forgotten what it held"), third::output);
+        assertTrue(third.outputTail(1).contains("one of the two has lost state"), third::output);
     }
 
     private String trustCopy(final int id, final int status) {

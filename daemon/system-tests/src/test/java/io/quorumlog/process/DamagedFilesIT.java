@@ -154,7 +154,7 @@ final class DamagedFilesIT {
         }
         for (int id = 1; id <= 3; id++) {
             final NodeProcess node = cluster.node(id);
-            ProcessCluster.untilTrue("a warning", () -> node.output().contains("votes for nobody"));
+            ProcessCluster.untilTrue("a warning", () -> node.output().contains("this member does not vote"));
         }
         ProcessCluster.pass(Duration.ofSeconds(2)); // several election timeouts
 

@@ -42,7 +42,7 @@ final class FailingCallsIT {
         "true, 'fallocate,pwrite64', EDQUOT, the log can't grow: Disk quota exceeded; .*",
         "true, pwrite64, EIO, cannot be written at offset \\d+: Input/output error",
         "false, pwrite64, ENOSPC, cannot be written at offset \\d+: No space left on device",
-        "false, ftruncate, EIO, cannot be begun: Input/output error",
+        "false, ftruncate, EIO, cannot be initialized: Input/output error",
         "true, openat, ENOSPC, the log can't grow: no inodes left .*",
     })
     void aCallThatFailsEndsARunningNodeWithALine(

@@ -23,7 +23,7 @@ final class FarMembersIT {
     private static final int MOST_MS = 2 * (ELECTION_TIMEOUT_MS + 4 * ROUND_TRIP_MS);
 
     private static final Pattern ADVICE = Pattern.compile(
-            "a message to member (\\d) and its answer take (\\d+) ms, .* set election-timeout-ms=(\\d+) on all members");
+            "the round trip to member (\\d) takes (\\d+) ms, .* set election-timeout-ms=(\\d+) on all members");
 
     @RegisterExtension
     final NetworkCluster cluster = new NetworkCluster(3);

@@ -148,7 +148,7 @@ final class ForeignCertificatesIT {
             assertTrue(client.isClosedByPeer());
         }
 
-        awaitLine("the client uses TLS");
+        awaitLine("the client started TLS");
         assertEquals(0, cluster.figure(1, "last_client_index"));
     }
 }

@@ -43,7 +43,7 @@ final class LostDirectoryIT {
         Files.createDirectory(cluster.dataDir(2));
         Files.createFile(cluster.dataDir(2).resolve("LOCK"));
 
-        assertStopped(2, "another directory has taken its place");
+        assertStopped(2, "it was replaced by another directory");
         cluster.append("the others go on");
     }
 
