@@ -17,7 +17,7 @@ final class NamesIT {
     /** Of one node about names: its own, and those of two peers. */
     private static final int MAX_LINES = 3;
 
-    private static final String WAITS = "waiting until it has one";
+    private static final String WAITS = "waiting until it does";
     private static final String STARTED = " recovered entries=";
 
     @RegisterExtension
@@ -37,7 +37,7 @@ final class NamesIT {
             final long lines = cluster.node(id)
                     .output()
                     .lines()
-                    .filter(line -> line.contains("has no address"))
+                    .filter(line -> line.contains("does not resolve") || line.contains("has no address"))
                     .count();
             assertTrue(lines <= MAX_LINES, cluster.node(id)::output);
         }

@@ -70,8 +70,8 @@ final class OfflineIT {
             final Outcome refused = run("--verify", "--data-dir", data.toString());
             assertEquals(1, refused.status, refused.output);
             assertEquals(
-                    "quorumlog: data directory " + data + ": another process uses it (it holds " + data.resolve("LOCK")
-                            + ")\n",
+                    "quorumlog: data directory " + data + ": another process is using it (and has locked "
+                            + data.resolve("LOCK") + ")\n",
                     refused.output);
             if (isKilled) {
                 node.kill();

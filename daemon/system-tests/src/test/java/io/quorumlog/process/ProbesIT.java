@@ -40,7 +40,7 @@ final class ProbesIT {
     private static final int RESERVED_MIB = 24;
 
     private static final Predicate<Answer> STANDS_STILL = answer ->
-            answer.status() == 503 && answer.text().matches("the event loop has stood still for \\d+\\.\\d s");
+            answer.status() == 503 && answer.text().matches("the event loop has been stalled for \\d+\\.\\d s");
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
@@ -124,7 +124,7 @@ final class ProbesIT {
             final String output = cluster.node(1).output();
             assertTrue(
                     output.contains("WARN can't listen on http port 127.0.0.1:" + other.getLocalPort()
-                            + ": Address already in use; this node goes on without it"),
+                            + ": Address already in use; continuing without the http port"),
                     output);
         }
     }

@@ -32,7 +32,7 @@ final class ProxyProtocolIT {
                 client.sendRaw((header + "*2\r\n$6\r\nAPPEND\r\n$4\r\nevil\r\n").getBytes(StandardCharsets.ISO_8859_1));
 
                 assertEquals(
-                        new RespClient.Failure("ERR Protocol error: the PROXY protocol is not spoken here; turn it off"
+                        new RespClient.Failure("ERR Protocol error: the PROXY protocol is not supported; turn it off"
                                 + " for this port"),
                         client.receive());
                 assertThrows(UncheckedIOException.class, client::receive);
@@ -43,6 +43,6 @@ final class ProxyProtocolIT {
             assertEquals(List.of(), client.call("READ", 1));
         }
         final String output = cluster.node(1).output();
-        assertTrue(output.contains("closed=\"the PROXY protocol is not spoken here"), output);
+        assertTrue(output.contains("closed=\"the PROXY protocol is not supported"), output);
     }
 }

@@ -39,6 +39,7 @@ final class ReplacedDirectoryIT {
 
         assertFalse(reply instanceof Long, "acknowledged: " + reply);
         assertEquals(1, cluster.node(1).awaitExit());
-        assertTrue(cluster.node(1).outputTail(1).endsWith("acknowledges nothing more"), cluster.node(1)::output);
+        assertTrue(
+                cluster.node(1).outputTail(1).endsWith("has stopped acknowledging entries"), cluster.node(1)::output);
     }
 }

@@ -57,7 +57,7 @@ final class RetentionSettingsIT {
         cluster.lead(1);
         assertNothingIsTrimmed();
         assertEquals("", cluster.status(1).get("kept_for"), "it remembers member 3, and does not wait for it");
-        awaitLine(1, "WARN member 3 has retain-bytes=0, this member " + LIMIT);
+        awaitLine(1, "WARN member 3 has retain-bytes=0, but this member has " + LIMIT);
 
         cluster.start(3, Map.of("QUORUMLOG_RETAIN_BYTES", "128MiB"));
         awaitLine(3, "INFO retention retain-bytes=" + LIMIT + " retain-ms=0 retain-free-bytes=0");
@@ -90,7 +90,7 @@ final class RetentionSettingsIT {
         final int leader = cluster.awaitLeader();
         assertEquals(1, cluster.figure(leader, "level"));
         awaitLine(leader, "WARN retain-free-bytes=10 is only 10 bytes");
-        awaitLine(leader, "WARN the cluster is of level 1");
+        awaitLine(leader, "WARN the cluster is at feature level 1");
         awaitLine(leader, "WARN retention waits for the settings of member 3");
         restart(leader, Map.of());
 

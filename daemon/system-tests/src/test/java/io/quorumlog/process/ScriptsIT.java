@@ -75,8 +75,8 @@ final class ScriptsIT {
         final Outcome started = run(List.of("cluster", "start"));
         assertEquals(0, started.status, started.output);
         assertTrue(started.output.contains("127.0.0.1:" + environment.get("CLIENT_PORT")), started.output);
-        assertTrue(started.output.contains("leads"), started.output);
-        assertTrue(started.output.endsWith(" web             # the same in a browser\n"), started.output);
+        assertTrue(started.output.contains("is the leader"), started.output);
+        assertTrue(started.output.endsWith(" web             # open the web console\n"), started.output);
         assertEquals(
                 3,
                 started.output
@@ -152,7 +152,7 @@ final class ScriptsIT {
         environment.putAll(given);
         final Outcome first = runBy(prefix, List.of("cluster", "start", "2"));
         assertEquals(0, first.status, first.output);
-        assertTrue(first.output.contains("cluster: QUORUMLOG_ODD is no setting, and changes nothing; "), first.output);
+        assertTrue(first.output.contains("cluster: QUORUMLOG_ODD is not a setting and is ignored; "), first.output);
         assertEquals(given, settingsOf(1));
         given.keySet().forEach(name -> environment.put(name, null));
 
@@ -168,7 +168,8 @@ final class ScriptsIT {
         // What is given anew wins, for this node alone.
         environment.put("QUORUMLOG_MAX_ENTRY_BYTES", "5000000");
         final Outcome changed = runBy(prefix, List.of("cluster", "restart", "1"));
-        final String change = "cluster: QUORUMLOG_MAX_ENTRY_BYTES is '5000000' now, and was '4000000' the last time\n";
+        final String change =
+                "cluster: QUORUMLOG_MAX_ENTRY_BYTES is now '5000000', but was '4000000' at the last start\n";
         assertEquals(new Outcome(0, change), changed);
         environment.put("QUORUMLOG_MAX_ENTRY_BYTES", null);
         assertEquals(0, runBy(prefix, List.of("cluster", "restart", "1")).status);
@@ -184,11 +185,11 @@ final class ScriptsIT {
         assertEquals(Map.of("QUORUMLOG_IDLE", "backoff"), settingsOf(1));
         assertEquals(Map.of("QUORUMLOG_IDLE", "backoff"), settingsOf(2));
         for (final String name : given.keySet()) {
-            final String line = "cluster: " + name + " is not set now, and was '";
+            final String line = "cluster: " + name + " is now not set, but was '";
             assertEquals(2, anew.output.split(Pattern.quote(line), -1).length, anew.output);
         }
         assertTrue(
-                anew.output.contains("cluster: QUORUMLOG_IDLE is 'backoff' now, and was not set the last time\n"),
+                anew.output.contains("cluster: QUORUMLOG_IDLE is now 'backoff', but was not set at the last start\n"),
                 anew.output);
     }
 
@@ -216,9 +217,10 @@ final class ScriptsIT {
         Files.writeString(users, "ops admin " + Users.hash("secret".getBytes(StandardCharsets.UTF_8)) + "\n");
         environment.put("QUORUMLOG_USERS", users.toString());
 
-        final String missing = "the nodes answer only to users; set QUORUMLOG_USER and QUORUMLOG_PASSWORD\n";
+        final String missing = "the nodes require authentication; set QUORUMLOG_USER and QUORUMLOG_PASSWORD\n";
         final Outcome unknown = run(List.of("cluster", "start", "1"));
-        assertEquals(new Outcome(1, "cluster: 1 node(s) run, but who leads can't be asked: " + missing), unknown);
+        assertEquals(
+                new Outcome(1, "cluster: 1 node(s) running, but the leader can't be determined: " + missing), unknown);
         assertEquals(new Outcome(0, "cluster: " + missing), run(List.of("cluster", "restart", "1")));
         final Outcome dashes = run(List.of("cluster", "status"));
         assertTrue(
@@ -228,7 +230,7 @@ final class ScriptsIT {
         environment.put("QUORUMLOG_PASSWORD", "mistyped");
         final Outcome refused = run(List.of("cluster", "start"));
         assertEquals(1, refused.status, refused.output);
-        assertTrue(refused.output.contains("the nodes refuse QUORUMLOG_USER=ops: WRONGPASS "), refused.output);
+        assertTrue(refused.output.contains("the nodes rejected QUORUMLOG_USER=ops: WRONGPASS "), refused.output);
 
         environment.put("QUORUMLOG_PASSWORD", "secret");
         assertEquals(new Outcome(0, ""), run(List.of("cluster", "restart", "1")));
@@ -262,7 +264,7 @@ final class ScriptsIT {
         final TestCertificates other = TestCertificates.in(clone.resolve("other"));
         environment.put("QUORUMLOG_TLS_CA", other.ca().toString());
         final Outcome untrusted = run(List.of("cluster", "status"));
-        assertTrue(untrusted.output.contains("cluster: no connection in TLS: "), untrusted.output);
+        assertTrue(untrusted.output.contains("cluster: TLS connection failed: "), untrusted.output);
     }
 
     /** What a node that runs has of its settings in its environment, but for the one that each gets. */
@@ -352,7 +354,7 @@ final class ScriptsIT {
         clone = first;
         assertEquals(1, refused.status, refused.output);
         assertTrue(refused.output.contains(environment.get("CLIENT_PORT")), refused.output);
-        assertTrue(refused.output.contains("taken"), refused.output);
+        assertTrue(refused.output.contains("already in use"), refused.output);
         assertFalse(Files.exists(second.resolve("data")));
     }
 
@@ -383,7 +385,7 @@ final class ScriptsIT {
         final Outcome started = run(List.of("cluster", "start", "1"));
 
         assertEquals(1, started.status, started.output);
-        assertTrue(started.output.contains("node 1 has ended"), started.output);
+        assertTrue(started.output.contains("node 1 has exited"), started.output);
         assertTrue(started.output.contains("LOCK"), started.output);
     }
 
@@ -530,8 +532,8 @@ final class ScriptsIT {
         assertEquals(0, run(List.of("cluster", "start", "1")).status);
         final String pid = field(1, "pid");
 
-        final String line = "cluster: not run by you, so only that user or root can do this: node 1 (process " + pid
-                + ") of user root\n";
+        final String line = "cluster: owned by another user, so only that user or root can do this: node 1 (process "
+                + pid + ") of user root\n";
         for (final String command : List.of("stop", "kill 1", "restart 1", "wipe --yes")) {
             final Outcome refused = runBy(byAnother, List.of(("cluster " + command).split(" ")));
             assertEquals(new Outcome(1, line), refused, command);
@@ -620,7 +622,7 @@ final class ScriptsIT {
 
         assertEquals(0, restarted.status);
         assertTrue(
-                restarted.output.startsWith("cluster: runs what was built before the sources changed; "),
+                restarted.output.startsWith("cluster: the sources have changed since the last build; "),
                 restarted.output);
     }
 
@@ -799,7 +801,7 @@ final class ScriptsIT {
 
         assertEquals(2, outcome.status, outcome.output);
         assertEquals(1, outcome.output.lines().count(), outcome.output);
-        assertTrue(outcome.output.matches("(?s).*scripts/\\S+ (--)?help says more\n"), outcome.output);
+        assertTrue(outcome.output.matches("(?s).*; see scripts/\\S+ (--)?help\n"), outcome.output);
     }
 
     @ParameterizedTest
@@ -844,7 +846,7 @@ final class ScriptsIT {
                 Files.createSymbolicLink(directory.resolve("a link"), clone.resolve("scripts/container-check"));
         final Outcome helped = execute(List.of(link.toString(), "--help"));
         assertEquals(0, helped.status, helped.output);
-        assertTrue(helped.output.startsWith("Tries out the image"), helped.output);
+        assertTrue(helped.output.startsWith("Tests the image"), helped.output);
     }
 
     @Test

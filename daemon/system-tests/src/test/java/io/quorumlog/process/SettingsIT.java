@@ -62,7 +62,7 @@ final class SettingsIT {
 
         assertEquals(1, outcome.status, outcome.output);
         assertEquals(
-                List.of("QUORUMLOG_DURABILTY is no setting, and changes nothing; did you mean QUORUMLOG_DURABILITY?"),
+                List.of("QUORUMLOG_DURABILTY is not a setting and is ignored; did you mean QUORUMLOG_DURABILITY?"),
                 outcome.output
                         .lines()
                         .filter(line -> line.contains(" WARN "))

@@ -38,7 +38,7 @@ final class SmallLibraryIT {
         final List<RespClient.Entry> entries = cluster.awaitEqualLogs();
         for (int id = 1; id <= 3; id++) {
             final String output = cluster.node(id).output();
-            assertTrue(output.contains("tells when files were born"), output);
+            assertTrue(output.contains("reports file creation times"), output);
             assertFalse(output.contains("data-dir is a copy"), output);
         }
         assertEquals(LARGE_ENTRIES + 1, entries.size());

@@ -70,16 +70,16 @@ final class StartIT {
         final String member = "1=no-such-host.invalid:" + peerPort;
 
         try (NodeProcess node = start(1, member + ":" + clientPort)) {
-            ProcessCluster.untilTrue("the host to be named", () -> node.output().contains("has no address"));
+            ProcessCluster.untilTrue("the host to be named", () -> node.output().contains("does not resolve"));
 
             final String line = node.output()
                     .lines()
-                    .filter(some -> some.contains("has no address"))
+                    .filter(some -> some.contains("does not resolve"))
                     .findFirst()
                     .orElseThrow();
             assertTrue(line.contains("cluster (" + member + ")"), line);
             assertTrue(line.contains("ports " + peerPort + " and " + clientPort), line);
-            assertTrue(line.contains("waiting until it has one"), line);
+            assertTrue(line.contains("waiting until it does"), line);
             assertEquals(0, node.terminate(), node::output);
         }
         assertFalse(Files.exists(data));
@@ -120,7 +120,7 @@ final class StartIT {
                 final String line = node.endLines().get(0);
                 assertTrue(
                         line.contains(" WARN no other machine can reach this node: host node-2, from cluster"), line);
-                assertTrue(line.contains(" is 127.0.1.1 "), line);
+                assertTrue(line.contains(" resolves to 127.0.1.1 "), line);
             }
             assertEquals(0, node.terminate(), node::output);
             assertEquals(isElsewhere ? 1 : 0, node.endLines().size(), node::output);
@@ -244,7 +244,7 @@ final class StartIT {
 
         leaveData(2, oneMember().replace("1=", "2="));
 
-        assertTrue(refusal(1, oneMember()).contains("is data of node 2, but this is node 1"));
+        assertTrue(refusal(1, oneMember()).contains("belongs to node 2, but this is node 1"));
     }
 
     /** The mistake: a machine that booted before its disk was mounted began a new log, and acknowledged entries in it. */
@@ -255,7 +255,7 @@ final class StartIT {
         assertTrue(line.contains("data directory " + data + ": holds no data; mount its disk, or"), line);
         assertFalse(Files.exists(data));
         Files.createDirectory(data);
-        assertTrue(refusal(1, oneMember(), expected).endsWith("make an empty file " + data.resolve("NEW")));
+        assertTrue(refusal(1, oneMember(), expected).endsWith("create an empty file " + data.resolve("NEW")));
         assertEquals(List.of(data), Commands.filesBelow(data, ""));
 
         Files.createFile(data.resolve("NEW"));

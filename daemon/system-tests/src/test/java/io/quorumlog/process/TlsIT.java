@@ -383,9 +383,9 @@ final class TlsIT {
     @Test
     void strangerGetsNothingButAnEndAtThePeerPort() throws IOException {
         assertEquals("", answerToMember(SocketFactory.getDefault(), 1));
-        awaitLine(1, "it does not speak TLS, and no other connection is taken");
+        awaitLine(1, "plaintext connection refused: this port requires TLS");
         assertEquals("", answerToMember(socketsAs(user), 2));
-        awaitLine(2, "refused: its certificate is for ops, which is no other member's host");
+        awaitLine(2, "refused: its certificate is for ops, which is not the host of any other member");
         assertEquals("", answerToMember(socketsAs(null), 3));
         awaitLine(3, "Empty client certificate chain"); // in front of which newer Javas name the alert
     }

@@ -74,7 +74,7 @@ final class TraceIT {
         assertTrue(node.isAlive());
         final List<String> warnings = node.endLines();
         assertEquals(1, warnings.size(), node.output());
-        assertTrue(warnings.get(0).contains("the trace ends: can't write to /dev/full"), warnings.get(0));
+        assertTrue(warnings.get(0).contains("tracing stopped: can't write to /dev/full"), warnings.get(0));
     }
 
     /** Before anything is made, and before the node says that it starts. */

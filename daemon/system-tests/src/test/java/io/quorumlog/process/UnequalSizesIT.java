@@ -33,13 +33,15 @@ final class UnequalSizesIT {
                 "both to say it",
                 () -> !errors(small).isEmpty() && !errors(leader).isEmpty());
         assertTrue(
-                errors(small).get(0).contains("can't take an entry of 3000000 bytes from member " + leader),
+                errors(small).get(0).contains("can't accept an entry of 3000000 bytes from member " + leader),
                 errors(small)::toString);
-        assertTrue(errors(small).get(0).contains(said + ", member " + leader + " 4000000"), errors(small)::toString);
         assertTrue(
-                errors(leader).get(0).contains("member " + small + " can't take an entry of 3000000 bytes"),
+                errors(small).get(0).contains(said + ", but member " + leader + " has 4000000"),
+                errors(small)::toString);
+        assertTrue(
+                errors(leader).get(0).contains("member " + small + " can't accept an entry of 3000000 bytes"),
                 errors(leader)::toString);
-        assertTrue(errors(leader).get(0).contains(said + ", this member 4000000"), errors(leader)::toString);
+        assertTrue(errors(leader).get(0).contains(said + ", but this member has 4000000"), errors(leader)::toString);
 
         // The entry is sent anew with each connection; the lines are not.
         final long seen = newestEvent(small);

@@ -152,14 +152,14 @@ final class UpgradeIT {
                         .output()
                         .contains("Member " + third + " allows only level 1: set max-level=2"));
         final String warnings = cluster.node(third).output();
-        assertTrue(warnings.contains("the log can't keep so much"), warnings);
+        assertTrue(warnings.contains("the log can't reach that size"), warnings);
         assertEquals(
                 "level, until member " + third + " raises its max-level",
                 cluster.status(third).get("kept_for"));
         leadInTurn();
         final String refusal =
                 assertInstanceOf(RespClient.Failure.class, raiseLevel()).message();
-        assertTrue(refusal.startsWith("ERR member " + third + " speaks only 1"), refusal);
+        assertTrue(refusal.startsWith("ERR member " + third + " supports only level 1"), refusal);
     }
 
     /** The level rises while a member is away. That one finds no way in with the old program, nor back to it from the new one. */
@@ -179,8 +179,8 @@ final class UpgradeIT {
                 "the others to refuse the old program",
                 () -> cluster.node(late % 3 + 1)
                         .output()
-                        .contains("it speaks level 1, this cluster is of level 2 since entry " + raised
-                                + ": start the newer program there"));
+                        .contains("it allows only level 1, but this cluster is at level 2 since entry " + raised
+                                + ": upgrade that member"));
         replace(late, Version.TODAY);
         assertEquals(2, cluster.figure(late, "level"));
 

@@ -215,7 +215,7 @@ final class UsersIT {
         final List<String> output = cluster.node(1).output().lines().toList();
         assertEquals(1, output.size(), output::toString);
         assertTrue(
-                output.get(0).startsWith("quorumlog: users=" + file + ": holds no user, so nobody could log in"),
+                output.get(0).startsWith("quorumlog: users=" + file + ": contains no users, so no client could log in"),
                 output.get(0));
         assertFalse(Files.exists(cluster.dataDir(1)));
     }
