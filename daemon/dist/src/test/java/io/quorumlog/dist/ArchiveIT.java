@@ -103,7 +103,7 @@ final class ArchiveIT {
                 withoutDisk
                         .output()
                         .endsWith(": holds no data; mount its disk, or, if this member is new or has lost"
-                                + " its disk, make an empty file " + data + "/NEW\n"),
+                                + " its disk, create an empty file " + data + "/NEW\n"),
                 withoutDisk.output());
         Files.createFile(Path.of(data, "NEW"));
         node = start(program, environment);
@@ -133,7 +133,7 @@ final class ArchiveIT {
         final String line = new BufferedReader(new InputStreamReader(node.getInputStream())).readLine();
 
         final String address = "http://127.0.0.1:" + port;
-        assertEquals("The console: " + address + "  (Ctrl+C ends it)", line);
+        assertEquals("Web console: " + address + "  (press Ctrl+C to stop)", line);
         try (InputStream page = URI.create(address).toURL().openStream()) {
             assertTrue(new String(page.readAllBytes()).toLowerCase(Locale.ROOT).startsWith("<!doctype html>"));
         }
@@ -217,7 +217,7 @@ final class ArchiveIT {
         final Outcome unseen = run(List.of(home + "/bin/quorumlog-node"), Map.of());
         assertEquals(2, unseen.status());
         assertTrue(
-                unseen.output().contains("(QUORUMLOG_DATA_DIR)=/var/?lib: holds the control character"),
+                unseen.output().contains("(QUORUMLOG_DATA_DIR)=/var/?lib: contains the control character"),
                 unseen.output());
     }
 
@@ -284,7 +284,7 @@ final class ArchiveIT {
         assertEquals(1, outcome.status());
         assertTrue(
                 outcome.output()
-                        .contains(" WARN QUORUMLOG_DATADIR is no setting, and changes nothing; did you mean"
+                        .contains(" WARN QUORUMLOG_DATADIR is not a setting and is ignored; did you mean"
                                 + " QUORUMLOG_DATA_DIR?\n"),
                 outcome.output());
     }

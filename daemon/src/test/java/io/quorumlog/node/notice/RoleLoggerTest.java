@@ -53,6 +53,6 @@ final class RoleLoggerTest {
         log.onRole(TimeUnit.SECONDS.toNanos(15), RoleKind.PRE_CANDIDATE, 3, 0, "no majority answered the pre-vote");
 
         assertEquals(7, logged.lines().size());
-        assertTrue(logged.lines().get(6).endsWith(" (and 3 more before)"));
+        assertTrue(logged.lines().get(6).endsWith(" (similar messages suppressed: 3)"));
     }
 }

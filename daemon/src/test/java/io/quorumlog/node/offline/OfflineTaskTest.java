@@ -217,7 +217,7 @@ final class OfflineTaskTest {
         final String output = run(new OfflineTask.Verify(directory));
 
         assertTrue(output.contains("\nat the next start torn tail of "), output);
-        assertTrue(output.contains(" cut off behind index 3\n"), output);
+        assertTrue(output.contains(" truncated after index 3\n"), output);
         assertTrue(output.contains("\nsound             8 records"), output);
         assertEquals(end - 1, Files.size(file));
     }
@@ -241,7 +241,7 @@ final class OfflineTaskTest {
         final String begun = "a repair was started in " + partial + ", and resumes at the next startup";
         assertTrue(assertThrows(StorageException.class, () -> run(new OfflineTask.Verify(data)))
                 .getMessage()
-                .endsWith("had been on disk; " + begun));
+                .endsWith("had been flushed; " + begun));
         assertTrue(assertThrows(StorageException.class, () -> run(new OfflineTask.Dump(data, 1, 9, false)))
                 .getMessage()
                 .endsWith("; " + begun));

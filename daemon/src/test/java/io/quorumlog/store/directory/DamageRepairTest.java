@@ -233,7 +233,7 @@ class DamageRepairTest {
 
         final DamagedLogException refusal = assertThrows(DamagedLogException.class, this::open);
 
-        assertTrue(refusal.getMessage().contains("does not begin like one of a log"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("does not start like a log file"), refusal.getMessage());
         assertArrayEquals(text, Files.readAllBytes(file(1)));
     }
 

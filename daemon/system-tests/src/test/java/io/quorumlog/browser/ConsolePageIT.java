@@ -40,11 +40,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ConsolePageIT {
     private static final Path PICTURES = Path.of("target/console");
     private static final Path JUDGE = Chromium.PACKAGES.resolve("axe-core/axe.min.js");
-    private static final Pattern HEADLINE = Pattern.compile("Node (\\d) leads");
+    private static final Pattern HEADLINE = Pattern.compile("Node (\\d) is the leader");
     /** In {@code - button "Pause" [expanded]}. */
     private static final Pattern NAME = Pattern.compile("^- '?(\\w+ \"[^\"]+\")");
 
-    private static final Pattern ALL_ANSWER = Pattern.compile("3 of 3 answer");
+    private static final Pattern ALL_ANSWER = Pattern.compile("3 of 3 reachable");
 
     /** Generous, because tests share few cores. */
     private static final double PATIENCE_MS = 30_000;
@@ -123,7 +123,8 @@ final class ConsolePageIT {
         assertThat(newest.locator(".yes")).hasCount(3);
         assertThat(message).hasValue("");
         assertEquals("hello", text(client.read(client.last(), 1).get(0).payload()));
-        assertTrue(page.title().matches("Node \\d leads, term \\d+, 3 of 3 answer · quorumlog"), page.title());
+        assertTrue(
+                page.title().matches("Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog"), page.title());
         picture("desktop.png");
     }
 
@@ -152,13 +153,14 @@ final class ConsolePageIT {
     @Test
     void whatCameBetweenIsNotOverlooked() {
         isFailureExpected = true;
-        page.getByLabel("Only if nothing comes between").check();
+        page.getByLabel("Only if nothing else is appended first").check();
         final long between = client.append(bytes("between"));
         page.getByLabel("Append an entry").fill("mine");
         button("Append").click();
 
-        assertThat(page.locator("#answer")).containsText(String.format("Not appended. %,d has come between.", between));
-        button("Look at what came").click();
+        assertThat(page.locator("#answer"))
+                .containsText(String.format("Not appended. Entry %,d was appended in the meantime.", between));
+        button("Show the new entries").click();
         assertThat(page.locator("#entries .entry")).hasCount(1);
         assertThat(page.locator("#entries .entry")).containsText("between");
         button("Append anyway").click();
@@ -178,7 +180,7 @@ final class ConsolePageIT {
 
         jump.fill(Long.toString(first));
         jump.press("Enter");
-        assertThat(page.locator("#entries-note")).containsText(String.format("From entry %,d on.", first));
+        assertThat(page.locator("#entries-note")).containsText(String.format("From entry %,d onward.", first));
         assertThat(entries.last()).containsText("needle 1");
         button("Older").click();
         assertThat(page.locator("#entries-note")).containsText(String.format("Before entry %,d.", first));
@@ -189,7 +191,7 @@ final class ConsolePageIT {
         assertThat(entries).hasCount(1);
         jump.fill("no such text");
         jump.press("Enter");
-        assertThat(page.locator("#entries-note")).containsText("No entry has “no such text”.");
+        assertThat(page.locator("#entries-note")).containsText("No entry contains “no such text”.");
 
         jump.fill("1999-12-31");
         jump.press("Enter");
@@ -207,19 +209,19 @@ final class ConsolePageIT {
         stopped = old;
         button("Kill node " + old).click();
 
-        assertThat(page.locator("#facts")).containsText("2 of 3 answer");
-        assertThat(page.locator("#story-text")).containsText("Node " + old + " fell silent.");
+        assertThat(page.locator("#facts")).containsText("2 of 3 reachable");
+        assertThat(page.locator("#story-text")).containsText("Node " + old + " stopped responding.");
         assertThat(page.locator("#story")).isFocused();
         final int next = leader();
         assertTrue(next != old, "node " + next + " leads still");
         assertThat(page.locator("#marks button").last()).containsText("Term ");
 
         button("Watch it in slow motion").click();
-        assertThat(page.locator("#steps-title")).hasText("How node " + next + " came to lead");
+        assertThat(page.locator("#steps-title")).hasText("How node " + next + " became the leader");
         assertThat(button("Pause")).isFocused();
         page.keyboard().press("Space");
         final Locator steps = page.locator("#step-list li");
-        assertThat(steps.filter(new Locator.FilterOptions().setHasText("has lost node"))
+        assertThat(steps.filter(new Locator.FilterOptions().setHasText("lost its connection to node"))
                         .first())
                 .isVisible();
         assertThat(steps.filter(new Locator.FilterOptions().setHasText("Node\u00a0" + next + " is leader")))
@@ -246,15 +248,15 @@ final class ConsolePageIT {
         final int follower = leader() % 3 + 1;
         stopped = follower;
         button("Pause: node " + follower).click();
-        assertThat(page.locator("#facts")).containsText("2 of 3 answer");
-        assertThat(row(follower)).containsText("connected, but silent");
+        assertThat(page.locator("#facts")).containsText("2 of 3 reachable");
+        assertThat(row(follower)).containsText("connected, but not responding");
         assertThat(row(follower)).isFocused();
         button("Resume: node " + follower).click();
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
         stopped = 0;
 
         button("Make leader: node " + follower).click();
-        assertThat(page.locator("#headline")).hasText("Node " + follower + " leads");
+        assertThat(page.locator("#headline")).hasText("Node " + follower + " is the leader");
         assertThat(row(follower).locator(".role")).containsText("leader");
         assertThat(row(follower)).isFocused();
     }
@@ -277,10 +279,10 @@ final class ConsolePageIT {
         isFailureExpected = true;
         page.getByLabel("Append an entry").fill("typed before");
         clone.killConsole();
-        assertThat(page.locator("h1")).containsText("The console has ended. Start it again with scripts/client web");
+        assertThat(page.locator("h1")).containsText("The console has stopped. Start it again with scripts/client web");
         button("Append").click();
         assertThat(page.locator("#answer"))
-                .containsText("Not appended: the console has ended. Your text is still here.");
+                .containsText("Not appended: the console has stopped. Your text is still here.");
 
         clone.startConsole();
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
@@ -359,7 +361,7 @@ final class ConsolePageIT {
         page.setViewportSize(390, 844);
         page.reload();
 
-        assertThat(page.locator("#facts")).containsText(members + " of " + members + " answer");
+        assertThat(page.locator("#facts")).containsText(members + " of " + members + " reachable");
         assertFits("the ring");
         final List<BoundingBox> words = page.locator("#ring .word, #ring .detail, #ring .body").all().stream()
                 .map(Locator::boundingBox)
