@@ -59,7 +59,7 @@ class PeerLinksTest {
         }
     }
 
-    private <T extends AutoCloseable> T closed(final T closeable) {
+    <T extends AutoCloseable> T closed(final T closeable) {
         open.add(closeable);
         return closeable;
     }
@@ -925,7 +925,7 @@ class PeerLinksTest {
         final TestNode node = closed(new TestNode(1, new NetSettings.Peer(2, "no-such-host.invalid", 5500)));
 
         await().atMost(TestNode.PATIENCE)
-                .until(() -> String.join("\n", capture.lines()).contains("host no-such-host.invalid has no address"));
+                .until(() -> String.join("\n", capture.lines()).contains("host no-such-host.invalid does not resolve"));
         capture.close();
         assertEquals(List.of(), node.events());
     }

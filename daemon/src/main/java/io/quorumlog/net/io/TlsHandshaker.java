@@ -39,8 +39,15 @@ public final class TlsHandshaker implements AutoCloseable {
      * @param transport the transport to use; null on failure, in which case the socket is closed
      * @param address the remote address, on failure
      * @param failure the reason for the failure; null if it need not be logged
+     * @param isTimeout whether the other side was too slow, as opposed to refusing or closing
      */
-    public record Result(SocketChannel socket, Dialer dialed, Transport transport, String address, String failure) {}
+    public record Result(
+            SocketChannel socket,
+            Dialer dialed,
+            Transport transport,
+            String address,
+            String failure,
+            boolean isTimeout) {}
 
     /** An outgoing connection that is waiting for its TLS handshake. */
     public interface Dialer {
@@ -76,6 +83,7 @@ public final class TlsHandshaker implements AutoCloseable {
         private long heardNs;
         private long begunNs;
         private boolean hasLeft;
+        private boolean isTimeout;
 
         PendingHandshake(final SocketChannel socket, final Dialer dialed) {
             this.socket = socket;
@@ -282,6 +290,7 @@ public final class TlsHandshaker implements AutoCloseable {
         while (!withDeadline.isEmpty() && System.nanoTime() - withDeadline.peekFirst().deadlineNs >= 0) {
             final long ms = TimeUnit.NANOSECONDS.toMillis(timeoutNs);
             final PendingHandshake late = withDeadline.peekFirst();
+            late.isTimeout = true;
             reject(late, (late.tls == null ? "no handshake within " : "no TLS handshake within ") + ms + " ms");
         }
     }
@@ -429,7 +438,7 @@ public final class TlsHandshaker implements AutoCloseable {
         withDeadline.remove(pending);
         (pending.tls == null ? queued : handshaking).remove(pending);
         pending.key.cancel();
-        leaving.add(new Result(pending.socket, pending.dialed, transport, address, failure));
+        leaving.add(new Result(pending.socket, pending.dialed, transport, address, failure, pending.isTimeout));
     }
 
     private void publishResults() throws IOException {

@@ -304,7 +304,10 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
         nowNs = now;
         if (result.transport() == null) {
-            link.onTlsFailed();
+            // A peer that is still starting has bound its port but does not answer. That is no reason for plaintext.
+            if (!result.isTimeout()) {
+                link.onTlsFailed();
+            }
             close(result.failure());
             return;
         }
