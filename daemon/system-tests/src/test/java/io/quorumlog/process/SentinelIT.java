@@ -1,6 +1,5 @@
 package io.quorumlog.process;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -77,10 +76,10 @@ final class SentinelIT {
                 RespClient person = cluster.client(old)) {
             assertEquals("OK", tail.call("TAIL", cluster.figure(old, "last_index") + 1));
             assertEquals("PONG", person.call("PING"));
-            final long before = cluster.figure(old, "commit_index");
             final Thread crowd = new Thread(() -> sendCrowd(busy));
             crowd.start();
-            await().until(() -> cluster.figure(old, "commit_index") > before);
+            // The commit index also advances for an election's own entry, so wait for one of these appends.
+            assertEquals("crowd-0", RespClient.Entry.of(tail.receive()).payload());
 
             cluster.lead(leader);
 
