@@ -139,7 +139,7 @@ final class HostResolver implements Runnable {
     /** Describes why {@link #take} returned null. */
     String failure() {
         return hasAnswer
-                ? "host " + host + " has no address"
+                ? "host " + host + " does not resolve"
                 : "DNS lookup of host " + host + " timed out after " + NetLimits.NAME_LOOKUP_NS / 1_000_000 + " ms";
     }
 }

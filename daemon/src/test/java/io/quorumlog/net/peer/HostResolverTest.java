@@ -98,7 +98,7 @@ class HostResolverTest {
         answer = null;
 
         assertNull(found(0));
-        assertEquals("host peer has no address", lookup.failure());
+        assertEquals("host peer does not resolve", lookup.failure());
     }
 
     @Test

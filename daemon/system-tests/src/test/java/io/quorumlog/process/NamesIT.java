@@ -37,7 +37,7 @@ final class NamesIT {
             final long lines = cluster.node(id)
                     .output()
                     .lines()
-                    .filter(line -> line.contains("does not resolve") || line.contains("has no address"))
+                    .filter(line -> line.contains("does not resolve"))
                     .count();
             assertTrue(lines <= MAX_LINES, cluster.node(id)::output);
         }
