@@ -173,7 +173,7 @@ final class ReportTables {
             row(
                     "Leader's resident memory after saturation",
                     RestingClients.residentKib(leader.process()) / 1024 + " MiB");
-            row("Leader's cost of " + RestingClients.TITLE, RestingClients.run(leader, 2 * rounds * roundNs));
+            row("Leader's cost of " + RestingClients.TITLE, RestingClients.run(leader, 2L * rounds * roundNs));
             row(
                     String.format(Locale.ROOT, "Restart of a killed follower with %,d entries", entries),
                     repeat(() -> restartMs(server.cluster())) + " ms");
@@ -195,7 +195,7 @@ final class ReportTables {
 
     private void warmUp(final List<Contender> servers) throws IOException {
         for (final Contender server : servers) {
-            ClientLoad.WARM_UP.run(server.prepare(), 2 * rounds * roundNs);
+            ClientLoad.WARM_UP.run(server.prepare(), 2L * rounds * roundNs);
         }
     }
 

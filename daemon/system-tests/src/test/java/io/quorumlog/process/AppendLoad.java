@@ -22,9 +22,11 @@ import java.util.concurrent.atomic.LongAccumulator;
 public final class AppendLoad implements AutoCloseable {
     private static final int PIPELINED = 8;
     private static final int PATIENCE_MS = 2_000;
+    private static final int PACE_MS = 20;
     private static final AtomicInteger CLIENTS = new AtomicInteger();
 
     private final ProcessCluster cluster;
+    private final int pauseMs;
     private final String padding;
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
     private final Map<String, String> refused = new ConcurrentHashMap<>();
@@ -41,7 +43,20 @@ public final class AppendLoad implements AutoCloseable {
 
     /** Starts so many clients, whose payloads are longer than they need be by so many bytes. */
     public AppendLoad(final ProcessCluster cluster, final int clients, final int paddingBytes) {
+        this(cluster, clients, paddingBytes, 0);
+    }
+
+    /**
+     * Starts clients that pause briefly after each batch, and so leave the CPU to nodes that are starting. A test that
+     * needs appends in flight at the instant of a crash must not use this.
+     */
+    public static AppendLoad paced(final ProcessCluster cluster, final int clients) {
+        return new AppendLoad(cluster, clients, 0, PACE_MS);
+    }
+
+    private AppendLoad(final ProcessCluster cluster, final int clients, final int paddingBytes, final int pauseMs) {
         this.cluster = cluster;
+        this.pauseMs = pauseMs;
         padding = paddingBytes == 0 ? "" : "/" + "x".repeat(paddingBytes - 1);
         for (int i = 0; i < clients; i++) {
             final String name = "client-" + CLIENTS.getAndIncrement();
@@ -102,6 +117,9 @@ public final class AppendLoad implements AutoCloseable {
                         }
                         for (int i = 0; i < PIPELINED; i++) {
                             isRefused |= !record(name + "/" + (first + i), client.receive());
+                        }
+                        if (pauseMs > 0) {
+                            Thread.sleep(pauseMs);
                         }
                     }
                 } catch (final UncheckedIOException broken) {
