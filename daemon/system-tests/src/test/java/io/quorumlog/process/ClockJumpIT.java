@@ -37,7 +37,7 @@ final class ClockJumpIT {
         clock = cluster.giveClock(JUMPING);
         cluster.setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
         cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             for (final boolean leads : new boolean[] {false, true}) {
                 cluster.lead(leads ? JUMPING : OTHER);

@@ -66,7 +66,7 @@ final class HealthIT {
         SystemCallFaults.assumePossible();
         final int leader = cluster.startAll();
         final LargeAppends large = new LargeAppends(cluster);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(20);
             try (SystemCallFaults disk = SystemCallFaults.inject(cluster.node(leader), ALL_OF_THE_DISK, HANGS)) {
@@ -132,7 +132,7 @@ final class HealthIT {
         final TestDisk disk = cluster.mountDisk(1, TestDisk.Kind.EXT4, 256);
         cluster.startAll();
         cluster.lead(1);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(100);
             disk.freeze();
@@ -150,7 +150,7 @@ final class HealthIT {
         SystemCallFaults.assumePossible();
         final int leader = cluster.startAll();
         final int victim = cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             new LargeAppends(cluster).append(RESERVED_MIB);
             cluster.awaitCommit(victim, cluster.figure(leader, "commit_index"));

@@ -82,7 +82,7 @@ final class MetricsIT {
         final Path configuration = configure();
         try (PrometheusServer prometheus = PrometheusServer.start(configuration)) {
             final int leader = startAll();
-            try (AppendLoad load = new AppendLoad(cluster, 1)) {
+            try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);
                 assertEquals(Monitoring.explained(), metricsOf(leader));

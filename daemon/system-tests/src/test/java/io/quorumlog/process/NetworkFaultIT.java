@@ -83,7 +83,7 @@ final class NetworkFaultIT {
     @Test
     void majorityThatCanTalkServesAndOneThatReturnsDeposesNobody() {
         cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 2);
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load) {
             for (final Cut cut : Cut.values()) {
                 majorityServesAndNobodyIsDeposed(cut, load);

@@ -2,9 +2,8 @@ package io.quorumlog.process;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Five nodes of which none, or only some, can talk to all others: wherever a majority can talk to one, there is service. */
 @Tag("faults")
@@ -51,11 +50,18 @@ final class NetworkOfFiveIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void majorityAroundOneMemberServes(final Cut cut) {
-        final int leader = cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 2);
+    /** The cuts share a cluster, because each is healed and checked before the next. */
+    @Test
+    void majorityAroundOneMemberServes() {
+        cluster.startAll();
+        for (final Cut cut : Cut.values()) {
+            majorityServes(cut);
+        }
+    }
+
+    private void majorityServes(final Cut cut) {
+        final int leader = cluster.awaitAllFollow();
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load) {
             cluster.assertServesThroughout(
                     cut.toString(), () -> make(cut, leader), load, SETTLED, REST, MAX_TERMS_A_CUT);

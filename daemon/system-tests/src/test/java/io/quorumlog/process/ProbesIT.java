@@ -43,7 +43,12 @@ final class ProbesIT {
             answer.status() == 503 && answer.text().matches("the event loop has been stalled for \\d+\\.\\d s");
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster three = new ProcessCluster(3);
+
+    @RegisterExtension
+    final ProcessCluster lone = new ProcessCluster(1);
+
+    private ProcessCluster cluster = three;
 
     private final int firstPort = FreePorts.nextRun(3);
     private final HttpClient http = HttpClient.newHttpClient();
@@ -90,7 +95,7 @@ final class ProbesIT {
 
     @Test
     void aNodeThatIsPausedGivesNoAnswer() throws Exception {
-        startAll();
+        startAlone();
         cluster.pause(1);
 
         assertThrows(HttpTimeoutException.class, () -> ask(1, "/health/live"));
@@ -101,7 +106,7 @@ final class ProbesIT {
 
     @Test
     void clientsThatSendAByteAndNoMoreHoldNobodyUp() throws Exception {
-        startAll();
+        startAlone();
         final List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             slow.add(new Socket("127.0.0.1", port(1)));
@@ -118,7 +123,7 @@ final class ProbesIT {
     @Test
     void aTakenPortIsSaidAndHoldsUpNothing() throws Exception {
         try (ServerSocket other = new ServerSocket(port(1), 1, InetAddress.getLoopbackAddress())) {
-            startAll();
+            startAlone();
 
             cluster.append("x");
             final String output = cluster.node(1).output();
@@ -150,7 +155,7 @@ final class ProbesIT {
     void aNodeWhoseDiskHangsIsLiveAndReadyByItsLeader() throws Exception {
         SystemCallFaults.assumePossible();
         final int leader = startAll();
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(20);
             try (SystemCallFaults disk = SystemCallFaults.inject(
@@ -189,8 +194,14 @@ final class ProbesIT {
         awaitAnswer(victim, "/health/ready", new Answer(200, "ready"));
     }
 
+    /** For tests in which the other members play no part. */
+    private void startAlone() {
+        cluster = lone;
+        startAll();
+    }
+
     private int startAll() {
-        for (int id = 1; id <= 3; id++) {
+        for (int id = 1; id <= cluster.size(); id++) {
             start(id, List.of());
         }
         return cluster.awaitAllCount();

@@ -459,6 +459,7 @@ final class TlsIT {
             }
             while (!crowd.stream().allMatch(Future::isDone)) {
                 assertInstanceOf(Long.class, client.call("APPEND", "in the crowd"));
+                Thread.sleep(10); // leaves the cores to the handshakes
             }
             for (final Future<?> one : crowd) {
                 one.get();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TlsRollingIT {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final int ENOUGH = 100;
+    private static final int BULK_BYTES = 8 * 1024;
 
     /** What the test's clients speak; null: plain. */
     private volatile SSLContext context;
@@ -94,7 +95,8 @@ final class TlsRollingIT {
     void clusterMovesFromPlainToTlsUnderLoad() throws Exception {
         ALL.forEach(id -> cluster.giveVersion(id, Version.released().get(0)));
         cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 4);
+        final AppendLoad load = AppendLoad.paced(cluster, 4);
+        final AppendLoad bulk;
         try (load) {
             load.awaitMore(ENOUGH);
             load.measureAnew();
@@ -110,6 +112,14 @@ final class TlsRollingIT {
             System.out.println("from plain to TLS: " + load.acknowledged() + " appends, longest pause "
                     + load.longestPauseMs() + " ms");
 
+            // The paced load alone may send too little on a connection for its keys to be updated.
+            bulk = new AppendLoad(cluster, 1, BULK_BYTES);
+            try {
+                bulk.awaitMore(ENOUGH);
+            } finally {
+                bulk.close();
+            }
+
             ALL.forEach(this::renew);
             ALL.forEach(id -> ProcessCluster.untilTrue(
                     "member " + id + " to take its new certificate",
@@ -120,7 +130,9 @@ final class TlsRollingIT {
             cluster.start(leader, environment(leader));
             awaitLinks("tls=yes");
         }
-        load.check(cluster.awaitEqualLogs());
+        final List<RespClient.Entry> log = cluster.awaitEqualLogs();
+        load.check(log);
+        bulk.check(log);
         assertEquals("-ERR this port speaks TLS only", answerToPlain());
     }
 
@@ -151,10 +163,11 @@ final class TlsRollingIT {
     private Map<String, String> environment(final int id) {
         final String files =
                 cluster.directory().resolve("certificates").resolve(name(id)).toString();
+        final String keys = "-Djava.security.properties=" + cluster.directory().resolve("keys");
         return Map.of(
                 "QUORUMLOG_TLS_CERT", files + ".crt",
                 "QUORUMLOG_TLS_KEY", files + ".key",
                 "QUORUMLOG_TLS_CA", certificates.ca().toString(),
-                "JAVA_OPTS", "-Djava.security.properties=" + cluster.directory().resolve("keys"));
+                "JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + keys);
     }
 }

@@ -97,7 +97,7 @@ final class UsersIT {
         final String old = password;
         final String next = "second-password";
         final int leader = cluster.startAll();
-        try (AppendLoad load = new AppendLoad(cluster, 4)) {
+        try (AppendLoad load = AppendLoad.paced(cluster, 4)) {
             load.awaitMore(200);
 
             write(user("test", "admin", old, next));
