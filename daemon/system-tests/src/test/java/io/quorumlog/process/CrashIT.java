@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,14 +26,18 @@ final class CrashIT {
         cluster.setting("durability", durability);
         cluster.startAll();
         final Random random = new Random(7);
-        final AppendLoad load = new AppendLoad(cluster, 3);
+        final SurgingLoad load = new SurgingLoad(cluster, 3, 0);
         try (load) {
             for (int round = 0; round < ROUNDS; round++) {
+                final boolean isLeader = round % 2 == 0;
+                final AtomicInteger victim = new AtomicInteger();
+                load.surge(full -> {
+                    full.awaitMore(50);
+                    victim.set(isLeader ? cluster.awaitLeader() : 1 + random.nextInt(3));
+                    cluster.kill(victim.get());
+                });
                 load.awaitMore(50);
-                final int victim = round % 2 == 0 ? cluster.awaitLeader() : 1 + random.nextInt(3);
-                cluster.kill(victim);
-                load.awaitMore(50);
-                cluster.start(victim);
+                cluster.start(victim.get());
             }
             load.awaitMore(50);
         }

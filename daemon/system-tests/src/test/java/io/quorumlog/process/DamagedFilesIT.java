@@ -31,10 +31,12 @@ final class DamagedFilesIT {
     @Test
     void aMemberWithATornTailCutsItOffSaysSoAndCatchesUp() throws IOException {
         final int victim = cluster.follower(cluster.startAll());
-        final AppendLoad load = new AppendLoad(cluster, 2, 200);
+        final SurgingLoad load = new SurgingLoad(cluster, 2, 200);
         try (load) {
-            load.awaitMore(300);
-            cluster.kill(victim);
+            load.surge(full -> {
+                full.awaitMore(300);
+                cluster.kill(victim);
+            });
             try (RandomAccessFile file = new RandomAccessFile(logFile(victim).toFile(), "rw")) {
                 final long end = lastUsedByte(file);
                 file.setLength(end - end % PAGE_BYTES);
@@ -57,10 +59,12 @@ final class DamagedFilesIT {
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 2, 200);
+        final SurgingLoad load = new SurgingLoad(cluster, 2, 200);
         try (load) {
-            load.awaitMore(300);
-            assertEquals(0, cluster.terminate(victim));
+            load.surge(full -> {
+                full.awaitMore(300);
+                assertEquals(0, cluster.terminate(victim));
+            });
             rot(victim);
             cluster.node(victim).forgetOutput();
 

@@ -89,7 +89,7 @@ final class DiskFaultIT {
     void aFlushThatFailsOnceEndsTheNodeWithALineAndIsNeverTriedAgain(final boolean isLeader) {
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 2);
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load) {
             load.awaitMore(50);
             final NodeProcess node = cluster.node(victim);
@@ -113,7 +113,7 @@ final class DiskFaultIT {
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 2);
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load) {
             cluster.kill(victim);
             for (final String fault : List.of("error=EIO", "error=EIO:when=4+", "error=EIO:when=6+")) {

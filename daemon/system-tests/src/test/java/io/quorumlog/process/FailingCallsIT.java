@@ -49,7 +49,7 @@ final class FailingCallsIT {
             final boolean isLeader, final String calls, final String error, final String reason) {
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(50);
             final NodeProcess node = cluster.node(victim);
@@ -80,7 +80,7 @@ final class FailingCallsIT {
     void whereSpaceCantBeReservedItIsFilled() {
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load;
                 SystemCallFaults disk = SystemCallFaults.inject(cluster.node(leader), "fallocate", "error=EIO")) {
             new LargeAppends(cluster).append(FILE_MIB);
@@ -96,7 +96,7 @@ final class FailingCallsIT {
     void anOldFileThatCantBeReadEndsTheNodeWithALine() {
         final int leader = cluster.startAll();
         final int victim = cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             new LargeAppends(cluster).append(FILE_MIB);
             final NodeProcess node = cluster.node(victim);
@@ -121,7 +121,7 @@ final class FailingCallsIT {
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(50);
             cluster.kill(victim);

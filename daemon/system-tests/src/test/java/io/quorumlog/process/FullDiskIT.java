@@ -37,16 +37,18 @@ final class FullDiskIT {
         final TestDisk disk = cluster.mountDisk(victim, kind, DISK_MIB);
         cluster.startAll();
         cluster.lead(isLeader ? victim : 1);
-        final AppendLoad load = new AppendLoad(cluster, CLIENTS, PADDING_BYTES);
+        final SurgingLoad load = new SurgingLoad(cluster, CLIENTS, PADDING_BYTES);
         try (load) {
-            load.awaitMore(20);
-            disk.fill();
-            endsForWantOfRoom(victim);
-            load.awaitMore(20);
-            assertNotEquals(victim, cluster.awaitLeader());
+            load.surge(full -> {
+                full.awaitMore(20);
+                disk.fill();
+                endsForWantOfRoom(victim);
+                full.awaitMore(20);
+                assertNotEquals(victim, cluster.awaitLeader());
 
-            cluster.start(victim);
-            endsForWantOfRoom(victim);
+                cluster.start(victim);
+                endsForWantOfRoom(victim);
+            });
             load.awaitMore(20);
 
             disk.free();

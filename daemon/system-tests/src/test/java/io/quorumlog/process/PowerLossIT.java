@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.processes.NodeProcess;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,13 +43,18 @@ final class PowerLossIT {
     void aNodeWhosePowerFailsComesBackAndHoldsWhatTheOthersHold(final String durability) {
         mountDisks();
         cluster.setting("durability", durability).startAll();
-        final AppendLoad load = new AppendLoad(cluster, 1, 200);
+        final SurgingLoad load = new SurgingLoad(cluster, 1, 200);
         try (load) {
             for (int round = 0; round < ROUNDS; round++) {
-                load.awaitMore(50);
-                final int leader = cluster.awaitLeader();
-                final int victim = round % 2 == 0 ? leader : cluster.follower(leader);
-                cluster.losePower(List.of(victim));
+                final boolean isLeader = round % 2 == 0;
+                final AtomicInteger chosen = new AtomicInteger();
+                load.surge(full -> {
+                    full.awaitMore(50);
+                    final int leader = cluster.awaitLeader();
+                    chosen.set(isLeader ? leader : cluster.follower(leader));
+                    cluster.losePower(List.of(chosen.get()));
+                });
+                final int victim = chosen.get();
                 cluster.node(victim).forgetOutput();
                 load.awaitMore(50);
                 cluster.disk(victim).restore();
@@ -92,17 +98,19 @@ final class PowerLossIT {
         mountDisks();
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
-        final AppendLoad load = new AppendLoad(cluster, 2, 200);
+        final SurgingLoad load = new SurgingLoad(cluster, 2, 200);
         try (load) {
-            load.awaitMore(50);
-            cluster.disk(victim).losePower();
-            final NodeProcess node = cluster.node(victim);
-            assertEquals(1, node.awaitExit(), node::output);
-            final List<String> lines = node.endLines();
-            assertEquals(1, lines.size(), node::output);
-            assertTrue(lines.get(0).contains("Z ERROR "), lines.get(0));
-            assertTrue(lines.get(0).contains(cluster.dataDir(victim).toString()), lines.get(0));
-            node.forgetOutput();
+            load.surge(full -> {
+                full.awaitMore(50);
+                cluster.disk(victim).losePower();
+                final NodeProcess node = cluster.node(victim);
+                assertEquals(1, node.awaitExit(), node::output);
+                final List<String> lines = node.endLines();
+                assertEquals(1, lines.size(), node::output);
+                assertTrue(lines.get(0).contains("Z ERROR "), lines.get(0));
+                assertTrue(lines.get(0).contains(cluster.dataDir(victim).toString()), lines.get(0));
+                node.forgetOutput();
+            });
             load.awaitMore(50);
             cluster.disk(victim).restore();
             cluster.start(victim);
@@ -127,21 +135,23 @@ final class PowerLossIT {
         final int other = 2;
         final int asleep = 3;
         cluster.lead(isLeader ? sick : other);
-        final AppendLoad load = new AppendLoad(cluster, 2, 200);
+        final SurgingLoad load = new SurgingLoad(cluster, 2, 200);
         try (load) {
-            load.awaitMore(50);
-            cluster.pause(asleep);
-            load.awaitMore(50);
-            final NodeProcess node = cluster.node(sick);
-            try (SystemCallFaults disk =
-                    SystemCallFaults.inject(node, SystemCallFaults.FLUSHES, "error=EIO:when=20+")) {
-                assertEquals(1, node.awaitExit(), node::output);
-            }
-            assertEquals(1, node.endLines().size(), node::output);
-            assertTrue(node.endLines().get(0).contains("flush failed: Input/output error"), node::output);
-            cluster.disk(sick).losePower();
-            cluster.losePower(List.of(other));
-            node.forgetOutput();
+            load.surge(full -> {
+                full.awaitMore(50);
+                cluster.pause(asleep);
+                full.awaitMore(50);
+                final NodeProcess node = cluster.node(sick);
+                try (SystemCallFaults disk =
+                        SystemCallFaults.inject(node, SystemCallFaults.FLUSHES, "error=EIO:when=20+")) {
+                    assertEquals(1, node.awaitExit(), node::output);
+                }
+                assertEquals(1, node.endLines().size(), node::output);
+                assertTrue(node.endLines().get(0).contains("flush failed: Input/output error"), node::output);
+                cluster.disk(sick).losePower();
+                cluster.losePower(List.of(other));
+                node.forgetOutput();
+            });
             cluster.resume(asleep);
             cluster.disk(sick).restore();
             cluster.start(sick);

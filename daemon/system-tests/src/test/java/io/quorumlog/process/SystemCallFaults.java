@@ -73,7 +73,8 @@ public final class SystemCallFaults implements AutoCloseable {
     /** What to put before a command so that it runs with faults. */
     static List<String> prefix(final String calls, final String fault, final Path... files) {
         final List<String> command = command(calls, fault, files);
-        command.add("-qq");
+        // The filter stops the process only at the traced calls. It can't be applied to a process that already runs.
+        command.addAll(List.of("-qq", "--seccomp-bpf"));
         return command;
     }
 
