@@ -1,0 +1,70 @@
+package io.quorumlog.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands catch-up, clients and report really run, if only for a moment, and leave nothing behind. */
+@Tag("slow")
+final class BenchProgramsIT extends BenchScript {
+    @Test
+    @Tag("faults")
+    void aWipedFollowerCatchesUpBesideALoad() {
+        final Outcome outcome = run("catch-up", "--log-mb", "100", "--rate", "500");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output().matches("(?s).* 500 while .* in .* s: [1-9]\\d* MB/s.*meanwhile: .*"), outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void ordinaryClientsAreMeasuredInRatios() {
+        final Outcome outcome =
+                run("clients --redis none --rounds 1 --seconds 0.3 --rows 1,50,tails-0,tails-50".split(" "));
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output().matches(
+                        "(?s).*50 clients.*bare fdatasync .* relative to this: rate \\d.* no tails: \\d.*"),
+                outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void theReportPrintsAMarkdownTable() {
+        final Outcome outcome = run("report", "--rounds=1", "--seconds=0.2", "--sections=reads");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().matches("(?s).*\\| `TAIL` \\| [1-9][\\d,]+ \\(.*"), outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    void redisTakesItsTurns(@TempDir final Path programs) throws IOException {
+        // It comes with redis-cli, and is the server under another name.
+        final Path program = Path.of("/usr/bin/redis-check-rdb");
+        assumeTrue(Files.isExecutable(program), "Redis is not installed");
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), program);
+
+        final Outcome outcome =
+                run("clients", "--redis=" + server, "--rounds=1", "--seconds=0.3", "--rows=50,tails-50");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output().matches(
+                        "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
+                outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+}
