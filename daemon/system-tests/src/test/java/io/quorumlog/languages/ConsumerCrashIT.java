@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,9 @@ final class ConsumerCrashIT {
     private static final Pattern POSITION = Pattern.compile("[0-9a-f]{32} [0-9]+( [0-9]+ [0-9]+)?\\s*");
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(3);
+
+    private ProcessCluster cluster;
 
     @ParameterizedTest
     @EnumSource(
@@ -35,8 +38,8 @@ final class ConsumerCrashIT {
             names = {"REDIS_PY_4", "IOREDIS_5"})
     void missesNothingAcrossKillsAndRefusesAnotherClustersPosition(final Library library) throws IOException {
         library.assume();
-        cluster.startAll();
-        final Path directory = Files.createDirectories(cluster.directory().resolve("program"));
+        cluster = SHARED.get();
+        final Path directory = Files.createDirectories(cluster.directory().resolve(library.name()));
         final Path position = directory.resolve("position");
         final String program = library.program(cluster);
         final Set<Long> tailed = new TreeSet<>();
@@ -48,7 +51,8 @@ final class ConsumerCrashIT {
             final RunningProgram consumer = library.start(directory, program);
             try (consumer) {
                 consumer.awaitLines("first entry", lines -> !indexes(lines).isEmpty());
-                untilTrue("a position", () -> Files.exists(position));
+                // Past the entries of earlier cases, so that each save below is caused by a new append.
+                untilTrue("a position", () -> Files.exists(position) && saved(position) >= appended.get(0));
                 appendWhileItSaves(position, appended);
                 if (run == KILLS) {
                     final long last = appended.get(appended.size() - 1);

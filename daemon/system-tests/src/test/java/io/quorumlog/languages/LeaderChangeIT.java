@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
+import io.quorumlog.process.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,15 +21,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LeaderChangeIT {
     private static final int MANY = 300;
 
+    /** Each case restarts the node that it kills, and has payloads of its own. */
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(3);
+
+    private ProcessCluster cluster;
 
     @ParameterizedTest
     @EnumSource
     void appendsGoOnWhenTheLeaderIsKilledAndWhenItHandsOver(final Library library) throws IOException {
         library.assume();
-        cluster.startAll();
-        final Path directory = Files.createDirectories(cluster.directory().resolve("program"));
+        cluster = SHARED.get();
+        final Path directory = Files.createDirectories(cluster.directory().resolve(library.name()));
         try (RunningProgram load = library.start(directory, library.load(cluster))) {
             awaitMore(load);
 

@@ -26,7 +26,7 @@ enum Library {
     IOREDIS_5(Language.JAVASCRIPT, "ioredis", "node-older"),
     IOREDIS(Language.JAVASCRIPT, "ioredis", "node"),
     NODE_REDIS(Language.JAVASCRIPT, "node-redis", "node"),
-    /** Ours, with nothing beside it on the class path, and no flag. */
+    /** Ours, with nothing beside it on the class path, and no flag that it would need. */
     QUORUMLOG_CLIENT(Language.JAVA, "quorumlog-client", "."),
     JEDIS(Language.JAVA, "Jedis", "."),
     LETTUCE(Language.JAVA, "Lettuce", ".");
@@ -157,6 +157,9 @@ enum Library {
                             directory,
                             environment,
                             Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                            // Compiling and running a short program is much cheaper without the optimizing compiler.
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
                             "-cp",
                             this == QUORUMLOG_CLIENT ? ownLibraries : System.getProperty("java.class.path"),
                             file);

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,50 +30,58 @@ final class LostReplyIT {
     /** Another address of this machine, at which clients are told to find the nodes; there the proxies listen. */
     private static final String PROXY_HOST = "127.0.0.2";
 
-    @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3) {
+    /** Shared by all cases: each library has payloads of its own. */
+    private static final ProcessCluster CLUSTER = new ProcessCluster(3) {
         @Override
         public String clusterSetting() {
             return super.clusterSetting().replaceAll("=([^:]+):([0-9]+):([0-9]+)", "=$1:$2/" + PROXY_HOST + ":$3");
         }
     };
 
-    private final List<NodeProxy> proxies = new ArrayList<>();
-    private final AtomicBoolean losesNext = new AtomicBoolean();
+    private static final List<NodeProxy> PROXIES = new ArrayList<>();
+    private static final AtomicBoolean LOSES_NEXT = new AtomicBoolean();
 
-    @AfterEach
-    void closeProxies() {
-        proxies.forEach(NodeProxy::close);
+    @BeforeAll
+    static void startCluster() throws IOException {
+        CLUSTER.open();
+        // An unplanned election could lose a second reply.
+        CLUSTER.setting("election-timeout-ms", 2_000).startAll();
+        for (int id = 1; id <= CLUSTER.size(); id++) {
+            final int port = CLUSTER.clientPort(id);
+            PROXIES.add(new NodeProxy(
+                    PROXY_HOST,
+                    port,
+                    new InetSocketAddress("127.0.0.1", port),
+                    request -> request.contains("APPEND") && LOSES_NEXT.compareAndSet(true, false)
+                            ? NodeProxy.Play.LOSE_REPLY
+                            : NodeProxy.Play.HAND_ON));
+        }
+    }
+
+    @AfterAll
+    static void endCluster() throws IOException {
+        PROXIES.forEach(NodeProxy::close);
+        CLUSTER.close();
     }
 
     @ParameterizedTest
     @EnumSource
     void appendIsNotRepeatedWhenItsReplyIsLost(final Library library) throws IOException {
         library.assume();
-        cluster.startAll();
-        for (int id = 1; id <= cluster.size(); id++) {
-            final int port = cluster.clientPort(id);
-            proxies.add(new NodeProxy(
-                    PROXY_HOST,
-                    port,
-                    new InetSocketAddress("127.0.0.1", port),
-                    request -> request.contains("APPEND") && losesNext.compareAndSet(true, false)
-                            ? NodeProxy.Play.LOSE_REPLY
-                            : NodeProxy.Play.HAND_ON));
-        }
-        final Path directory = Files.createDirectories(cluster.directory().resolve("program"));
+        LOSES_NEXT.set(false);
+        final Path directory = Files.createDirectories(CLUSTER.directory().resolve(library.name()));
         // Ours goes to the addresses that it is given, if one of them leads; the others only ask there.
         final String program = library == Library.QUORUMLOG_CLIENT
-                ? library.load(cluster).replace("127.0.0.1", PROXY_HOST)
-                : library.load(cluster);
+                ? library.load(CLUSTER).replace("127.0.0.1", PROXY_HOST)
+                : library.load(CLUSTER);
         try (RunningProgram load = library.start(directory, program)) {
             awaitMore(load);
-            losesNext.set(true);
-            untilTrue("a reply to be lost", () -> !losesNext.get());
+            LOSES_NEXT.set(true);
+            untilTrue("a reply to be lost", () -> !LOSES_NEXT.get());
             final LoadRecord record = awaitMore(load);
 
             load.close();
-            final List<RespClient.Entry> log = cluster.awaitEqualLogs();
+            final List<RespClient.Entry> log = CLUSTER.awaitEqualLogs();
             record.check(library, log);
             final Set<String> payloads =
                     log.stream().map(RespClient.Entry::payload).collect(Collectors.toSet());

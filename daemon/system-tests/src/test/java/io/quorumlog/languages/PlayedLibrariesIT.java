@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
+import io.quorumlog.process.SharedCluster;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -21,16 +25,21 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * replies, as read from their sources.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PlayedLibrariesIT {
+    /** With the default election timeout, a stall on a busy machine would depose the leader that a test has chosen. */
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(
+            3, nodes -> nodes.setting("election-timeout-ms", 2_000).startAll());
 
+    private ProcessCluster cluster;
     private int leader;
     private int follower;
 
     @BeforeEach
-    void startCluster() {
-        leader = cluster.startAll();
+    void findLeader() {
+        cluster = SHARED.get();
+        leader = cluster.awaitLeader();
         follower = cluster.follower(leader);
     }
 
@@ -69,6 +78,8 @@ final class PlayedLibrariesIT {
         assertEquals("OK", client.call("CLIENT", "SETINFO", "LIB-VER", "8.1.0"));
     }
 
+    /** Runs last, because it kills a node. */
+    @Order(Integer.MAX_VALUE)
     @Test
     void goRedisFindsTheLeaderAppendsAndIsToldOfTheNextOne() {
         try (RespClient sentinel = cluster.client(follower);

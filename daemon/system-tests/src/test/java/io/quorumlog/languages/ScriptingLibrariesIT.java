@@ -3,6 +3,7 @@ package io.quorumlog.languages;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorumlog.process.ProcessCluster;
+import io.quorumlog.process.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class ScriptingLibrariesIT {
     }
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     @ParameterizedTest
     @EnumSource
@@ -51,7 +52,7 @@ final class ScriptingLibrariesIT {
         probe.add(0, language.interpreter);
         assumeTrue(
                 RunningProgram.succeeds(probe.toArray(String[]::new)), language + "'s Redis library is not installed");
-        cluster.startAll();
+        final ProcessCluster cluster = SHARED.get();
         final Path file = Files.writeString(
                 cluster.directory().resolve("program"),
                 LanguagesPage.programs("Ruby, PHP and Perl", cluster).get(language.ordinal()) + language.loop);

@@ -45,16 +45,17 @@ final class ForeignClientsIT {
     private static final String SEEN = "PONG héllo 1000 leader";
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(1);
+    static final SharedCluster SHARED = new SharedCluster(1);
 
+    private ProcessCluster cluster;
     private int port;
 
     /** Where Node.js finds the library that is tried. */
     private String nodePath = DEBIAN_NODE_PATH;
 
     @BeforeEach
-    void startNode() {
-        cluster.startAll();
+    void findNode() {
+        cluster = SHARED.get();
         port = cluster.clientPort(1);
     }
 
@@ -211,14 +212,18 @@ final class ForeignClientsIT {
             requests.append("*2\r\n$6\r\nAPPEND\r\n$5\r\n").append(10_000 + i).append("\r\n");
         }
 
+        final long before = cluster.figure(1, "appends_total");
+
         final String output = tool(requests.toString(), "redis-cli", "-p", "PORT", "--pipe");
 
         assertTrue(output.contains("errors: 0, replies: 10000"), output);
-        assertEquals(10_000, cluster.figure(1, "appends_total"));
+        assertEquals(10_000, cluster.figure(1, "appends_total") - before);
     }
 
     @Test
     void redisBenchmarkDrivesAPipeline() throws Exception {
+        final long before = cluster.figure(1, "appends_total");
+
         final String output = tool(
                 "",
                 "redis-benchmark",
@@ -235,16 +240,18 @@ final class ForeignClientsIT {
                 "0123456789");
 
         assertTrue(output.contains("requests per second"), output);
-        assertEquals(20_000, cluster.figure(1, "appends_total"));
+        assertEquals(20_000, cluster.figure(1, "appends_total") - before);
     }
 
     @Test
     void telnetIsAnsweredLineByLine() throws Exception {
+        final long next = cluster.figure(1, "last_index") + 1;
+
         final String output = tool("APPEND hello world\nQUIT\n", "telnet", "127.0.0.1", "PORT");
 
         assertTrue(output.contains("+OK"), output);
         try (RespClient client = cluster.client(1)) {
-            assertEquals("hello world", client.readAll(0).get(0).payload());
+            assertEquals("hello world", client.readAll(next).get(0).payload());
         }
     }
 

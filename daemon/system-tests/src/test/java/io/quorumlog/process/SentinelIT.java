@@ -20,8 +20,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class SentinelIT {
     private static final int CROWD = 20_000;
 
+    /** With the default election timeout, a stall on a busy machine would depose the leader that a test has chosen. */
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 2_000);
 
     /** A connection as libraries begin it. */
     private RespClient library(final int id) {

@@ -26,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ClientProcessIT {
     private static final Path JAR = Path.of(System.getProperty("quorumlog.client.jar"));
+    /** As {@code scripts/client} has them. */
+    private static final String FLAGS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
+
     private static final long BOUND_S = 20;
     private static final String PROMPT = "quorumlog> ";
     private static final String CTRL_C = "\u0003";
@@ -61,7 +64,7 @@ class ClientProcessIT {
     private Process start(String line) throws IOException {
         Path home = Files.createDirectories(directory.resolve("home"));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String function = "client() { '" + java + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar '" + JAR
+        String function = "client() { '" + java + "' " + FLAGS + " -jar '" + JAR
                 + "' --servers " + node.address() + " --timeout 5 \"$@\"; }\n";
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", function + line);
         builder.environment().put("HOME", home.toString());
@@ -159,7 +162,7 @@ class ClientProcessIT {
     void nothingOutlivesATailThatIsKilled() throws Exception {
         node.log().add("a");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process shell = start("'" + java + "' -jar '" + JAR + "' --servers " + node.address()
+        Process shell = start("'" + java + "' " + FLAGS + " -jar '" + JAR + "' --servers " + node.address()
                 + " tail 1 | { cat; touch '" + directory + "/end'; }");
         await().atMost(BOUND_S, TimeUnit.SECONDS)
                 .until(() -> node.received().stream().anyMatch(request -> request.startsWith("READ 2 ")));
@@ -412,7 +415,7 @@ class ClientProcessIT {
         // Who runs the tests in the background of a script has them ignore it, and so would the client.
         String heeding = shell("env --default-signal=INT true").status() == 0 ? "env --default-signal=INT " : "";
         session = start("export " + environment + "; command=\"$(cat <<'EOF'\nexec " + heeding + "'"
-                + Path.of(System.getProperty("java.home"), "bin", "java") + "' -XX:TieredStopAtLevel=1 -jar '" + JAR
+                + Path.of(System.getProperty("java.home"), "bin", "java") + "' " + FLAGS + " -jar '" + JAR
                 + "' --servers " + node.address() + " " + arguments
                 + "\nEOF\n)\"; script -qec \"$command\" /dev/null");
         seen = 0;
