@@ -20,7 +20,7 @@ final class KubernetesIT {
     @Test
     void machinesAreDrainedOneAfterTheOtherUnderLoadAndNoAppendIsLost() throws IOException {
         final int leader = cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 4);
+        final AppendLoad load = AppendLoad.paced(cluster, 4);
         try (load) {
             for (int i = 0; i < cluster.size(); i++) {
                 final int id = (leader - 1 + i) % cluster.size() + 1;

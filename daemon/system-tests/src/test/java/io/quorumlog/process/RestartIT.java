@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,6 +37,9 @@ final class RestartIT {
     private static final int CLIENTS = 4;
     private static final int RESTARTS = 15;
     private static final int DEAD_CONNECTIONS = 1_000;
+    private static final long PACE_NS = Duration.ofMillis(10).toNanos();
+    /** For tests that count terms: longer than a busy machine stalls a node, so that only restarts cause elections. */
+    private static final int LONG_ELECTION_TIMEOUT_MS = 2_000;
     /** Of Linux: a line a socket, with its local address, its peer's and its state. */
     private static final List<Path> SOCKETS = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 
@@ -44,6 +48,7 @@ final class RestartIT {
 
     @Test
     void rollingRestartsAreHiddenFromUsersOfTheClient() throws InterruptedException {
+        cluster.setting("election-timeout-ms", LONG_ELECTION_TIMEOUT_MS);
         final long firstTerm = cluster.figure(cluster.startAll(), "term");
         final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
         final ConcurrentLinkedQueue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -102,6 +107,7 @@ final class RestartIT {
                 failures.add(e);
                 return;
             }
+            LockSupport.parkNanos(PACE_NS); // leaves the CPU to the node that is starting
         }
     }
 
@@ -115,7 +121,7 @@ final class RestartIT {
         for (int id = 1; id <= 3; id++) {
             before[id] = cluster.node(id).output().length();
         }
-        final AppendLoad load = new AppendLoad(cluster, 2);
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load) {
             for (int round = 0; round < 8; round++) {
                 cluster.kill(follower);
@@ -152,6 +158,7 @@ final class RestartIT {
     @Test
     void aNodeRestartedAgainAndAgainAmidDeadConnectionsListensEachTimeAtOnce() throws IOException {
         assumeTrue(SOCKETS.stream().allMatch(Files::isReadable), SOCKETS + " are not there to count connections");
+        cluster.setting("election-timeout-ms", LONG_ELECTION_TIMEOUT_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -276,7 +283,7 @@ final class RestartIT {
         final String options = "-Duser.language=" + language + " -Duser.country=" + country + " -Dfile.encoding="
                 + charset + " -Duser.timezone=" + zone;
         final String locale = language + "_" + country + "." + charset;
-        return Map.of("JAVA_OPTS", options, "TZ", zone, "LC_ALL", locale, "LANG", locale);
+        return Map.of("JAVA_OPTS", options + " -XX:TieredStopAtLevel=1", "TZ", zone, "LC_ALL", locale, "LANG", locale);
     }
 
     private List<String> fileNames(final int id) throws IOException {

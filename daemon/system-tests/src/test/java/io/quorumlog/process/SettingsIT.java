@@ -109,6 +109,7 @@ final class SettingsIT {
         final ProcessBuilder builder = Version.TODAY.node(
                 output,
                 arguments.stream().map(word -> word.equals("DIR") ? data : word).toList());
+        builder.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         builder.environment().putAll(environment);
         output.toFile().delete();
         try (NodeProcess node = NodeProcess.start(output, builder)) {

@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StartIT {
     /** As each line of the log begins. */
     private static final String ERROR = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z ERROR ";
+    /** In a node that lives for seconds, the optimizing compiler costs more than it saves. */
+    private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
 
     @TempDir
     Path directory;
@@ -42,6 +44,8 @@ final class StartIT {
     private int clientPort;
     /** What is put before the command by which a node is started. */
     private List<String> prefix = List.of();
+
+    private String javaOptions = QUICK_JIT;
 
     @BeforeEach
     void choosePlaces() {
@@ -91,7 +95,7 @@ final class StartIT {
         final String name = "node-1.example.org.";
         final Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 " + name + "\n");
         final String hostsFile = "-Djdk.net.hosts.file=" + hosts;
-        prefix = List.of("env", "JAVA_OPTS=" + hostsFile);
+        addJavaOption(hostsFile);
 
         try (NodeProcess node = start(1, "1=" + name + ":" + peerPort + ":" + clientPort, "--bind", name)) {
             awaitPong(node);
@@ -109,7 +113,7 @@ final class StartIT {
     @CsvSource({"192.0.2.1, true", "127.0.0.1, false"})
     void aHostThatOtherMachinesCannotReachIsNamed(final String other, final boolean isElsewhere) throws IOException {
         final Path hosts = Files.writeString(directory.resolve("hosts"), other + " node-1\n127.0.1.1 node-2\n");
-        prefix = List.of("env", "JAVA_OPTS=-Djdk.net.hosts.file=" + hosts);
+        addJavaOption("-Djdk.net.hosts.file=" + hosts);
         final String members =
                 "1=node-1:" + FreePorts.next() + ":" + FreePorts.next() + ",2=node-2:" + peerPort + ":" + clientPort;
 
@@ -160,7 +164,7 @@ final class StartIT {
     @Test
     void nativeCodeThatCannotBeLoadedIsNamedWithTheWayOut() throws IOException {
         final Path nowhere = Files.createFile(directory.resolve("nowhere"));
-        prefix = List.of("env", "JAVA_OPTS=-Djffi.extract.dir=" + nowhere);
+        addJavaOption("-Djffi.extract.dir=" + nowhere);
 
         final String line = refusal(1, oneMember());
 
@@ -324,6 +328,10 @@ final class StartIT {
         }
     }
 
+    private void addJavaOption(final String option) {
+        javaOptions += " " + option;
+    }
+
     private String oneMember() {
         return "1=127.0.0.1:" + peerPort + ":" + clientPort;
     }
@@ -335,6 +343,7 @@ final class StartIT {
                 .toList();
         final Path output = directory.resolve("output");
         final ProcessBuilder builder = Version.TODAY.node(output, arguments);
+        builder.environment().put("JAVA_OPTS", javaOptions);
         builder.command().addAll(0, prefix);
         return NodeProcess.start(output, builder);
     }

@@ -27,6 +27,9 @@ final class StopIT {
     /** A hard state's record, and what stands between it and the one before. */
     private static final int MARK_BYTES = 64;
 
+    private static final Map<String, String> LOG_CLASSES =
+            Map.of("JAVA_OPTS", "-Xlog:class+load -XX:TieredStopAtLevel=1");
+
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
@@ -85,7 +88,7 @@ final class StopIT {
     /** The mistake: until the settings are read, the JVM answers the signal by itself, with status 143. */
     @Test
     void aNodeThatReadsItsSettingsStops() {
-        final NodeProcess node = cluster.start(1, Map.of("JAVA_OPTS", "-Xlog:class+load"));
+        final NodeProcess node = cluster.start(1, LOG_CLASSES);
         ProcessCluster.untilTrue(
                 "the settings' class to be loaded",
                 () -> node.output().contains("io.quorumlog.node.config.NodeConfig "));
@@ -107,7 +110,7 @@ final class StopIT {
                 "replica.Replica",
                 "raft.Follower")) {
             final int printed = cluster.node(1).output().length();
-            final NodeProcess node = cluster.start(1, Map.of("JAVA_OPTS", "-Xlog:class+load"));
+            final NodeProcess node = cluster.start(1, LOG_CLASSES);
             final String line = " io.quorumlog." + lastLoaded + " ";
             ProcessCluster.untilTrue(line, () -> node.output().indexOf(line, printed) >= 0);
 
@@ -246,7 +249,7 @@ final class StopIT {
 
     /** Starts node 1 of three by a line of shell, its standard error a pipe that is never read. */
     private NodeProcess startByShell(final String line) throws IOException {
-        final ProcessBuilder node = Version.TODAY.node(cluster.directory().resolve("unused"), cluster.arguments(1));
+        final ProcessBuilder node = cluster.builder(1);
         final List<String> command = new ArrayList<>(List.of("sh", "-c", line, "sh"));
         command.addAll(node.command());
         node.command(command);

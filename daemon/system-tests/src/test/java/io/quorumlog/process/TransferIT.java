@@ -43,7 +43,7 @@ final class TransferIT {
         final int follower = cluster.follower(leader);
         final long term = cluster.term();
         final boolean isIdle = target.name().endsWith("_AND_UP_TO_DATE");
-        final AppendLoad load = new AppendLoad(cluster, isIdle ? 0 : 2);
+        final AppendLoad load = AppendLoad.paced(cluster, isIdle ? 0 : 2);
         try (load;
                 RespClient client = cluster.client(leader)) {
             load.awaitMore(isIdle ? 0 : 50);
@@ -56,6 +56,7 @@ final class TransferIT {
                     cluster.network().mute(follower);
                 default -> {}
             }
+            load.awaitMore(isIdle ? 0 : 20); // more than were in flight, so the target now lags behind
             load.measureAnew();
             final long beganNs = System.nanoTime();
             final Object reply = client.call("TRANSFER", target == Target.UNKNOWN_MEMBER ? UNKNOWN : follower);
@@ -87,7 +88,7 @@ final class TransferIT {
     void pipelinedTransfersAreAnsweredOneByOneAndAppendsGoOn() {
         cluster.startAll();
         final int leader = cluster.awaitAllFollow();
-        final AppendLoad load = new AppendLoad(cluster, 2);
+        final AppendLoad load = AppendLoad.paced(cluster, 2);
         try (load;
                 RespClient client = cluster.client(leader)) {
             load.awaitMore(50);

@@ -33,7 +33,7 @@ final class TrimIT {
     @Test
     void trimmedFilesGoAndNothingElseDoes() {
         cluster.startAll();
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             goUnderReadersAndASleepingMember();
             goWhileMembersAreKilled();

@@ -56,7 +56,7 @@ final class UpgradeIT {
         start(first, released);
         final long kept = trimAllButTheLastEntry();
 
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             replace(first, Version.TODAY);
             assertOffersAsMuch(first, cluster.follower(first));
@@ -105,7 +105,7 @@ final class UpgradeIT {
         cluster.startAll();
         final int first = useWhileTheLeaderDies(Version.TODAY, classes);
 
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             upgradeOneByOne(first, released);
             new LargeAppends(cluster).append(FILE_MIB); // to a file that today's program begins
@@ -296,12 +296,13 @@ final class UpgradeIT {
     private int useWhileTheLeaderDies(final Version version, final Path classes) {
         final String servers = cluster.servers();
         final long from = appendText("from here on");
+        final ProcessBuilder program = version.program(classes, EveryCallOf64285a0.class, servers);
+        program.command().addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         try (ClientProcess text = client(version.script("client", List.of("--servers", servers)), version + " client");
                 ClientProcess tail = client(
                         version.script("client", List.of("--servers", servers, "tail", Long.toString(from))),
                         version + " tail");
-                ClientProcess library =
-                        client(version.program(classes, EveryCallOf64285a0.class, servers), version + " library")) {
+                ClientProcess library = client(program, version + " library")) {
             assertEquals(EveryCallOf64285a0.READY, library.awaitLine(1), library::toString);
             appendBy(text, 1);
             text.type("read " + from + " count 1 block 10000");
