@@ -48,9 +48,10 @@ final class Chromium implements AutoCloseable {
         System.setProperty("playwright.cli.dir", folder.toString());
         final Playwright playwright = Playwright.create();
         try {
-            return new Chromium(
-                    playwright,
-                    playwright.chromium().launch(new BrowserType.LaunchOptions().setExecutablePath(program)));
+            // Emulating a GPU costs more than drawing without one.
+            final BrowserType.LaunchOptions options =
+                    new BrowserType.LaunchOptions().setExecutablePath(program).setArgs(List.of("--disable-gpu"));
+            return new Chromium(playwright, playwright.chromium().launch(options));
         } catch (final RuntimeException e) {
             playwright.close();
             throw e;

@@ -16,6 +16,8 @@ import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +62,10 @@ final class ConsolePageIT {
     /** A member that a test has killed or paused, until it answers again; 0: none. */
     private int stopped;
 
+    /** Marks a test that needs a window with other options. */
+    @Retention(RetentionPolicy.RUNTIME)
+    private @interface OpensItsOwnPage {}
+
     @BeforeAll
     static void startAll() throws IOException {
         chromium = Chromium.start();
@@ -82,16 +89,17 @@ final class ConsolePageIT {
     }
 
     @BeforeEach
-    void openThePage() {
-        open(new Browser.NewContextOptions().setViewportSize(1280, 900));
+    void openThePage(final TestInfo test) {
+        if (!test.getTestMethod().orElseThrow().isAnnotationPresent(OpensItsOwnPage.class)) {
+            open(new Browser.NewContextOptions().setViewportSize(1280, 900));
+        }
     }
 
-    private void open(final Browser.NewContextOptions options) {
-        if (page != null) {
-            page.context().close();
-        }
+    private void open(final Browser.NewContextOptions options, final Path... scripts) {
         page = chromium.open(options);
-        page.addInitScript(JUDGE);
+        for (final Path script : scripts) {
+            page.addInitScript(script);
+        }
         page.navigate(clone.address());
         assertThat(page.locator("#facts")).containsText(ALL_ANSWER);
     }
@@ -316,6 +324,7 @@ final class ConsolePageIT {
     // For everybody.
 
     @Test
+    @OpensItsOwnPage
     void aPhoneNeedsNoScrollingSideways() {
         client.append(bytes("w".repeat(3000)));
         open(new Browser.NewContextOptions().setViewportSize(390, 844).setColorScheme(ColorScheme.DARK));
@@ -414,8 +423,9 @@ final class ConsolePageIT {
     }
 
     @Test
+    @OpensItsOwnPage
     void theJudgeOfAccessibilityFindsNothing() {
-        open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE));
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE), JUDGE);
         assertEquals(List.of(), judged("{}"));
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
         picture("desktop-dark.png");
@@ -432,6 +442,7 @@ final class ConsolePageIT {
     }
 
     @Test
+    @OpensItsOwnPage
     void withReducedMotionNothingMoves() {
         open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE));
         page.getByLabel("Append an entry").fill("quietly");

@@ -73,6 +73,7 @@ final class DemoClone implements AutoCloseable {
                 .redirectOutput(output.toFile())
                 .redirectInput(Path.of("/dev/null").toFile());
         Version.setJava(builder.environment());
+        builder.environment().put("JAVA_OPTS", Version.QUICK_COMPILER);
         builder.environment().put("CLIENT_PORT", Integer.toString(clientPort));
         builder.environment().put("PEER_PORT", Integer.toString(peerPort));
         return builder.start();

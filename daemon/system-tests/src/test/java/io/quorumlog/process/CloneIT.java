@@ -43,7 +43,7 @@ final class CloneIT {
     void aCopyOfARunningMemberUnderItsIdLosesNothingAndDisturbsLittle(final boolean isLeader) {
         cluster.startAll();
         cluster.lead(isLeader ? COPIED : 3);
-        final AppendLoad load = new AppendLoad(cluster, 1);
+        final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(100);
             final Path copy = cluster.directory().resolve("copy");

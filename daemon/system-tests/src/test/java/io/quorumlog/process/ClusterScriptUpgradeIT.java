@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 final class ClusterScriptUpgradeIT {
     private static final String CLIENT_JAR = "client/cli/target/quorumlog-client.jar";
-    private static final String JAVA_OPTS = "-Dtitle=\"it's here\"";
+    private static final String JAVA_OPTS = "-Dtitle=\"it's here\" " + Version.QUICK_COMPILER;
 
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ final class ClusterScriptUpgradeIT {
         final Map<String, String> given = Map.of(
                 "CLIENT_PORT", Integer.toString(FreePorts.nextRun(2)),
                 "PEER_PORT", Integer.toString(FreePorts.nextRun(2)),
-                "JAVA_OPTS", savesSettings ? JAVA_OPTS : "");
+                "JAVA_OPTS", savesSettings ? JAVA_OPTS : Version.QUICK_COMPILER);
         cluster(0, given, "start", "2");
 
         // The daemon's jar stays, because the script does not rebuild it while nodes run.

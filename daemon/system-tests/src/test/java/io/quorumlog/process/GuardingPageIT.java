@@ -107,6 +107,7 @@ final class GuardingPageIT {
                 .directory(clone.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
         Version.setJava(builder.environment());
+        builder.environment().put("JAVA_OPTS", Version.QUICK_COMPILER);
         builder.environment().put("CLIENT_PORT", Integer.toString(clientPort));
         builder.environment().put("PEER_PORT", Integer.toString(peerPort));
         final Process process = builder.start();

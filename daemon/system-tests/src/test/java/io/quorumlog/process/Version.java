@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,9 @@ public final class Version {
 
     /** What the build has just made. */
     public static final Version TODAY = new Version("today", ROOT, todaysLibrary());
+
+    /** For JAVA_OPTS: a short-lived node does not repay the work of the optimizing compiler. */
+    public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
     /** A directory for each released version. */
     private static final Path RELEASES = ROOT.resolve("daemon/system-tests/src/test/resources/old");
@@ -68,7 +72,10 @@ public final class Version {
         }
     }
 
-    /** Copies today's scripts and the jars that they start into a directory, which then is like a clone that was built. */
+    /**
+     * Copies today's scripts and the jars that they start into a directory, which then is like a clone that was built. The
+     * daemon's jar and class archive are links, because Java rejects the archive for a copy of the jar. Do not write to them.
+     */
     public static void copyToday(final Path clone) throws IOException {
         for (final String part : List.of("scripts", "daemon/target", "client/cli/target")) {
             Files.createDirectories(clone.resolve(part));
@@ -78,9 +85,13 @@ public final class Version {
                 Files.copy(script, clone.resolve("scripts").resolve(script.getFileName()));
             }
         }
-        for (final String jar :
-                List.of("daemon/target/quorumlog-daemon.jar", "client/cli/target/quorumlog-client.jar")) {
-            Files.copy(ROOT.resolve(jar), clone.resolve(jar));
+        final String client = "client/cli/target/quorumlog-client.jar";
+        Files.copy(ROOT.resolve(client), clone.resolve(client));
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(ROOT.resolve("daemon/target"), "quorumlog-daemon{.jar,-java*.jsa}")) {
+            for (final Path file : files) {
+                Files.createSymbolicLink(clone.resolve("daemon/target").resolve(file.getFileName()), file.toRealPath());
+            }
         }
     }
 
