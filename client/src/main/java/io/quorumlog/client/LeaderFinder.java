@@ -189,7 +189,7 @@ final class LeaderFinder {
             String clusterId = connection.clusterId();
             if (!cluster.includes(address, clusterId)) {
                 throw new IOException(
-                        "belongs to another cluster, with ID " + clusterId + " instead of " + cluster.id());
+                        "belongs to another cluster, with id " + clusterId + " instead of " + cluster.id());
             }
             learnMembers(connection.status());
             return connection;

@@ -89,7 +89,7 @@ class MeantClusterTest {
         try (QuorumLogClient client = client(node)) {
             UnavailableException e = assertThrows(UnavailableException.class, () -> client.append(bytes("a")));
 
-            assertTrue(e.getMessage().contains("belongs to another cluster, with ID y instead of x"), e.getMessage());
+            assertTrue(e.getMessage().contains("belongs to another cluster, with id y instead of x"), e.getMessage());
             assertEquals(List.of(), other.log());
         }
     }
