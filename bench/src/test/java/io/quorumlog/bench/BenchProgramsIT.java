@@ -22,7 +22,8 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
-                outcome.output().matches("(?s).* 500 while .* in .* s: [1-9]\\d* MB/s.*meanwhile: .*"), outcome.output());
+                outcome.output().matches("(?s).* 500 while .* in .* s: [1-9]\\d* MB/s.*meanwhile: .*"),
+                outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 
@@ -34,8 +35,8 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
-                outcome.output().matches(
-                        "(?s).*50 clients.*bare fdatasync .* relative to this: rate \\d.* no tails: \\d.*"),
+                outcome.output()
+                        .matches("(?s).*50 clients.*bare fdatasync .* relative to this: rate \\d.* no tails: \\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
@@ -62,8 +63,9 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
-                outcome.output().matches(
-                        "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
+                outcome.output()
+                        .matches(
+                                "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
                 outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }

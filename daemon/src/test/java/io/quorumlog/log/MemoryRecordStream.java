@@ -390,6 +390,9 @@ public final class MemoryRecordStream implements RecordStream {
 
     private static int usedBytes(final UnsafeBuffer bytes) {
         int used = bytes.capacity();
+        while (used >= Long.BYTES && bytes.getLong(used - Long.BYTES) == 0) {
+            used -= Long.BYTES;
+        }
         while (used > 0 && bytes.getByte(used - 1) == 0) {
             used--;
         }

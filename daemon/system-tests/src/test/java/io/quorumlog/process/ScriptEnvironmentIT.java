@@ -68,7 +68,10 @@ final class ScriptEnvironmentIT extends ScriptFixture {
         final Outcome started = run(List.of("cluster", "start", "1"));
         assertEquals(0, started.status(), started.output());
         assertTrue(Files.exists(clone.resolve("data/node-1/LOCK")));
-        assertEquals(0, run(List.of("client", "--servers", server, "append", "gr\u00fc\u00df")).status());
+        assertEquals(
+                0,
+                run(List.of("client", "--servers", server, "append", "gr\u00fc\u00df"))
+                        .status());
         final Outcome read = run(List.of("client", "--servers", server, "read", "1"));
         assertTrue(read.output().endsWith("\tgr\u00fc\u00df\n"), read.output());
     }
@@ -164,7 +167,9 @@ final class ScriptEnvironmentIT extends ScriptFixture {
     void whatCannotBeWrittenOutIsAFailure() {
         assertEquals(0, run(List.of("cluster", "start", "1")).status());
         final String server = "127.0.0.1:" + environment.get("CLIENT_PORT");
-        assertEquals(0, run(List.of("client", "--servers", server, "append", "hello")).status());
+        assertEquals(
+                0,
+                run(List.of("client", "--servers", server, "append", "hello")).status());
 
         for (final String redirection : List.of(">&-", ">/dev/full", "<&- >&-", "<&- >&- 2>&-")) {
             final Outcome outcome = runBy(
@@ -174,7 +179,9 @@ final class ScriptEnvironmentIT extends ScriptFixture {
             final String message = redirection + ": " + outcome.output();
             assertEquals(1, outcome.status(), message);
             assertEquals(
-                    redirection.contains("2>&-") ? 0 : 1, outcome.output().lines().count(), message);
+                    redirection.contains("2>&-") ? 0 : 1,
+                    outcome.output().lines().count(),
+                    message);
         }
     }
 

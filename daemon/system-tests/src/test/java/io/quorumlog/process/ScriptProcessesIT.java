@@ -143,7 +143,8 @@ final class ScriptProcessesIT extends ScriptFixture {
         final Outcome refused = run(List.of("cluster", "wipe"));
         assertEquals(1, refused.status(), refused.output());
         assertTrue(
-                refused.output().startsWith("Stop all nodes and delete the cluster in " + disk + " and " + other + "? "),
+                refused.output()
+                        .startsWith("Stop all nodes and delete the cluster in " + disk + " and " + other + "? "),
                 refused.output());
         assertEquals(List.of("up"), states());
         final Outcome wiped = run(List.of("cluster", "wipe", "--yes"));

@@ -114,7 +114,8 @@ final class ScriptSettingsIT extends ScriptFixture {
         assertEquals(new Outcome(0, "cluster: " + missing), run(List.of("cluster", "restart", "1")));
         final Outcome dashes = run(List.of("cluster", "status"));
         assertTrue(
-                dashes.output().endsWith(" role=- term=- commit_index=- leader=-\ncluster: " + missing), dashes.output());
+                dashes.output().endsWith(" role=- term=- commit_index=- leader=-\ncluster: " + missing),
+                dashes.output());
 
         environment.put("QUORUMLOG_USER", "ops");
         environment.put("QUORUMLOG_PASSWORD", "mistyped");

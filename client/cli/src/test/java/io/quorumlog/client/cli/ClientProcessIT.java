@@ -64,8 +64,8 @@ class ClientProcessIT {
     private Process start(String line) throws IOException {
         Path home = Files.createDirectories(directory.resolve("home"));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String function = "client() { '" + java + "' " + FLAGS + " -jar '" + JAR
-                + "' --servers " + node.address() + " --timeout 5 \"$@\"; }\n";
+        String function = "client() { '" + java + "' " + FLAGS + " -jar '" + JAR + "' --servers " + node.address()
+                + " --timeout 5 \"$@\"; }\n";
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", function + line);
         builder.environment().put("HOME", home.toString());
         builder.environment().remove("XDG_STATE_HOME");
