@@ -133,7 +133,7 @@ final class ArchiveIT {
         final String line = new BufferedReader(new InputStreamReader(node.getInputStream())).readLine();
 
         final String address = "http://127.0.0.1:" + port;
-        assertEquals("Web console: " + address + "  (press Ctrl+C to stop)", line);
+        assertEquals("The console: " + address + "  (press Ctrl+C to stop)", line);
         try (InputStream page = URI.create(address).toURL().openStream()) {
             assertTrue(new String(page.readAllBytes()).toLowerCase(Locale.ROOT).startsWith("<!doctype html>"));
         }

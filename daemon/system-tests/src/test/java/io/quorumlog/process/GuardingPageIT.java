@@ -44,7 +44,7 @@ final class GuardingPageIT {
     void fiveCommandsMakeAGuardedCluster() throws Exception {
         final String output = paste(block("Try TLS locally"));
 
-        assertTrue(output.contains(" is the leader. Clients connect to:\n"), output);
+        assertTrue(output.contains(" leads. Clients connect to:\n"), output);
         final Matcher end = Pattern.compile("\n([0-9]+)\nPONG\nERR this port speaks TLS only\n\n\\z")
                 .matcher(output);
         assertTrue(end.find(), output);

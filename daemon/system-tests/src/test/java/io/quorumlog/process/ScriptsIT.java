@@ -29,7 +29,7 @@ final class ScriptsIT extends ScriptFixture {
         final Outcome started = run(List.of("cluster", "start"));
         assertEquals(0, started.status(), started.output());
         assertTrue(started.output().contains("127.0.0.1:" + environment.get("CLIENT_PORT")), started.output());
-        assertTrue(started.output().contains("is the leader"), started.output());
+        assertTrue(started.output().contains("leads"), started.output());
         assertTrue(started.output().endsWith(" web             # open the web console\n"), started.output());
         assertEquals(
                 3,

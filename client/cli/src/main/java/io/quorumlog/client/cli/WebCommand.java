@@ -78,7 +78,7 @@ final class WebCommand {
         WebConsole.Settings settings =
                 new WebConsole.Settings(address, names, servers, access, scripts == null ? null : Path.of(scripts));
         try (WebConsole console = new WebConsole(settings, client)) {
-            output.line("Web console: " + console.url() + "  (press Ctrl+C to stop)");
+            output.line("The console: " + console.url() + "  (press Ctrl+C to stop)");
             output.flush();
             new CountDownLatch(1).await();
         } catch (IOException e) {

@@ -888,7 +888,7 @@ class ClientMainTest {
                 () -> status.complete(command("web", "--port", String.valueOf(port), "--allow-host", "a.example")));
         console.start();
         String address = "http://127.0.0.1:" + port;
-        await().until(() -> output().equals("Web console: " + address + "  (press Ctrl+C to stop)\n"));
+        await().until(() -> output().equals("The console: " + address + "  (press Ctrl+C to stop)\n"));
 
         try (InputStream page = URI.create(address).toURL().openStream()) {
             assertTrue(new String(page.readAllBytes(), StandardCharsets.UTF_8).startsWith("<!doctype html>"));

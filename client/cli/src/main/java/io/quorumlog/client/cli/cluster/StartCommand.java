@@ -73,8 +73,9 @@ record StartCommand(Installation installation, Environment environment, Terminal
                 ? "scripts/client"
                 : "scripts/client --servers " + String.join(",", addresses);
         PrintStream out = terminal.out();
-        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "already running" : "running")
-                + ", node " + leader + " is the leader. Clients connect to:");
+        // Scripts read the leader from this line, so its wording is fixed.
+        out.println(topology.nodes() + " node(s) " + (plan.stoppedIds().isEmpty() ? "ran already" : "run") + ", node "
+                + leader + " leads. Clients connect to:");
         addresses.forEach(address -> out.println("  " + address));
         out.println("Next, try:");
         out.println("  " + client + " append \"hello\"");
