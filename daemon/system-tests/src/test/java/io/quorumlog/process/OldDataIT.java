@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.node.offline.OfflineTask;
 import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,13 +53,11 @@ final class OldDataIT {
         cluster.open();
         try {
             Version.unpack(archive, cluster.directory());
-            // Only a process shows its standard error. Those archives also prove the command line.
-            final boolean needsProcess = answers.stream().anyMatch(answer -> answer.says("quorumlog: "));
             for (final Answer answer : answers) {
-                final List<String> lines =
-                        needsProcess ? ask(cluster, answer.question) : askInProcess(cluster, answer.question);
                 assertIterableEquals(
-                        errorsLast(answer.lines), errorsLast(lines), () -> String.join(" ", answer.question));
+                        errorsLast(answer.lines),
+                        errorsLast(ask(cluster, answer.question)),
+                        () -> String.join(" ", answer.question));
             }
 
             trustCopiesIfEntriesWereLost(cluster, answers);
@@ -135,18 +131,6 @@ final class OldDataIT {
             process.forgetOutput();
             return lines;
         }
-    }
-
-    /** Runs the task of {@code --verify} or {@code --dump} without the cost of starting a JVM. */
-    private static List<String> askInProcess(final ProcessCluster cluster, final List<String> question)
-            throws IOException {
-        final Path data = cluster.directory().resolve(question.get(question.size() - 1));
-        final OfflineTask task = question.get(0).equals("--verify")
-                ? new OfflineTask.Verify(data)
-                : new OfflineTask.Dump(data, Long.parseLong(question.get(1)), Long.parseLong(question.get(2)), false);
-        final StringWriter output = new StringWriter();
-        task.run(output);
-        return output.toString().replace(cluster.directory() + "/", "").lines().toList();
     }
 
     /** Clients' entries, as index@term, that may have been acknowledged. In all this data the last terms are the same. */

@@ -88,7 +88,7 @@ final class TransferIT {
     void pipelinedTransfersAreAnsweredOneByOneAndAppendsGoOn() {
         cluster.startAll();
         final int leader = cluster.awaitAllFollow();
-        final AppendLoad load = AppendLoad.paced(cluster, 2);
+        final AppendLoad load = new AppendLoad(cluster, 2);
         try (load;
                 RespClient client = cluster.client(leader)) {
             load.awaitMore(50);
