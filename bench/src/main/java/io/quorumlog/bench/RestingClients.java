@@ -25,7 +25,7 @@ final class RestingClients {
             TimeUnit.NANOSECONDS.sleep(measureNs);
             return String.format(
                     Locale.ROOT,
-                    "%.1f %% of a core, %+d MiB",
+                    "%.1f%% of a core, %+d MiB",
                     100.0 * (busyNs(target.process()) - busyBeforeNs) / measureNs,
                     (residentKib(target.process()) - kibBefore) / 1024);
         }

@@ -156,7 +156,7 @@ public final class LogDirectory implements AutoCloseable {
                 if (isToBeVerified && recovered.areIndexesValid()) {
                     delete(verify);
                 } else if (!isToBeVerified && !recovered.areIndexesValid()) {
-                    verifyAtNextStart("a closed file's index is not that of its entries");
+                    verifyAtNextStart("a closed file's index does not match its entries");
                 }
                 if (!repair.isPending()) {
                     origin = origin.forLevel(recovered.level());
