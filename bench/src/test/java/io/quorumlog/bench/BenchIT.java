@@ -95,7 +95,7 @@ final class BenchIT extends BenchScript {
             environment.put("QUORUMLOG_PASSWORD", "mistyped");
             final Outcome refused = run("load", "--servers", server);
             assertEquals(1, refused.status(), refused.output());
-            assertTrue(refused.output().startsWith("bench: load: " + server + " says WRONGPASS "), refused.output());
+            assertTrue(refused.output().startsWith("bench: load: " + server + " replied WRONGPASS "), refused.output());
         }
     }
 
