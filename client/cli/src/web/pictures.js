@@ -17,7 +17,7 @@ const ENTRIES = [
 ];
 
 /** @param {string} name */
-const file = name => fileURLToPath(new URL(`../../../docs/images/${name}.png`, import.meta.url));
+const file = name => fileURLToPath(new URL(`../../../../docs/images/${name}.png`, import.meta.url));
 
 const [address] = process.argv.slice(2);
 const browser = await chromium.launch({executablePath: execFileSync('which', ['chromium'], {encoding: 'utf8'}).trim()});
