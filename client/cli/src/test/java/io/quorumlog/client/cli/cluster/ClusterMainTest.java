@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cases that need no running node. ScriptsIT has the others. */
+/** The cases that need no running node. Script*IT has the others. */
 final class ClusterMainTest {
     private record Outcome(int status, String out, String err) {}
 
