@@ -53,6 +53,11 @@ public final class PageCacheLimiter implements AutoCloseable {
         }
     }
 
+    /** Returns how far eviction has advanced: the file number times the file size, plus the offset in that file. */
+    public long evictedBefore() {
+        return (long) file * StoreLayout.FILE_BYTES + evictedTo;
+    }
+
     /** Skips deleted files. Their disk space is freed only after every descriptor is closed. */
     public void skipTo(final int oldestFile) {
         if (file < oldestFile) {

@@ -367,6 +367,8 @@ class PeerLinksTest {
         final TestNode first = closed(new TestNode(1, second.asPeer()));
         first.awaitEvents("up 2");
         second.awaitEvents("up 1");
+        first.stopClock();
+        second.stopClock();
         second.pause();
 
         final int sent = first.call(() -> {

@@ -42,6 +42,8 @@ public final class TestNode implements AutoCloseable {
      */
     static TlsSettings tls = TlsSettings.NONE;
 
+    private static final long RUNNING = Long.MIN_VALUE;
+
     final int id;
     final FakeReplica replica = new FakeReplica(MAX_ENTRY_BYTES);
     final ListeningPorts ports;
@@ -54,6 +56,8 @@ public final class TestNode implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isPaused;
     private volatile boolean hasPaused;
+    private final NanoClock clock;
+    private volatile long stoppedNs = RUNNING;
 
     TestNode(final int id, final NetSettings.Peer... peers) throws IOException {
         this(id, 0, peers);
@@ -66,6 +70,7 @@ public final class TestNode implements AutoCloseable {
     TestNode(final int id, final int peerPort, final NanoClock clock, final NetSettings.Peer... peers)
             throws IOException {
         this.id = id;
+        this.clock = clock;
         final InetAddress address = InetAddress.getByName("127.0.0.1");
         ports = ListeningPorts.open(address, peerPort, 0);
         final Map<Integer, NetSettings.Peer> byId =
@@ -86,7 +91,7 @@ public final class TestNode implements AutoCloseable {
                         false,
                         tls),
                 ports,
-                clock,
+                () -> stoppedNs == RUNNING ? clock.nanoTime() : stoppedNs,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);
         loop.start(replica, replica);
         thread = new Thread(this::run, "loop-" + id);
@@ -135,6 +140,11 @@ public final class TestNode implements AutoCloseable {
         isPaused = true;
         loop.wakeUp();
         await().atMost(PATIENCE).until(() -> hasPaused);
+    }
+
+    /** Stops the loop's clock, so that no connection times out however long a test takes. */
+    void stopClock() {
+        call(() -> stoppedNs = clock.nanoTime());
     }
 
     void resume() {

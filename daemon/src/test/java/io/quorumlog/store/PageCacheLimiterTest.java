@@ -94,10 +94,6 @@ class PageCacheLimiterTest {
     @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @Tag("slow")
     void flushThreadLetsGoOfWhatIsFarBehind() throws IOException, InterruptedException {
-        whileTheSystemKeepsPages(this::writeFarAhead);
-    }
-
-    private void writeFarAhead() throws IOException, InterruptedException {
         final int payload = StoreLayout.MIB - LogRecord.HEADER_LENGTH;
         final Path log = Files.createTempDirectory(directory, "log");
         try (StoreFixture fixture = new StoreFixture(log).open()) {
@@ -116,7 +112,8 @@ class PageCacheLimiterTest {
             assertTrue(flusher.stop(last, TimeUnit.SECONDS.toNanos(20)), () -> flusher.durableSeq() + " of " + last);
 
             assertEquals(0, PageCache.bytesOf(log.resolve(FileCycle.fileName(1))));
-            assertTrue(PageCache.bytesOf(log.resolve(FileCycle.fileName(3))) > FILE / 2);
+            // The kernel may reclaim newer pages by itself during so long a test, so ask the limiter what it evicted.
+            assertTrue(flusher.pageCacheLimiter().evictedBefore() < 3 * FILE + FILE / 2);
         }
     }
 

@@ -305,4 +305,9 @@ public final class FlushThread {
             stream.zeroAhead(bytes);
         }
     }
+
+    /** For tests, once the thread has stopped. */
+    public PageCacheLimiter pageCacheLimiter() {
+        return pageCacheLimiter;
+    }
 }
