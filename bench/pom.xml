@@ -15,6 +15,8 @@
 
   <properties>
     <runnable.jar>benchmarks.jar</runnable.jar>
+    <!-- A benchmark takes every core, and would make another one beside it time out. -->
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
