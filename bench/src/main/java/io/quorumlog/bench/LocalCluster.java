@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -194,15 +193,11 @@ final class LocalCluster implements AutoCloseable {
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
         processes.put(id, NodeProcess.start(logFile(id), builder));
-        guard.watch(processes.values().stream()
-                .filter(NodeProcess::isAlive)
-                .map(node -> ProcessHandle.of(node.pid()))
-                .flatMap(Optional::stream)
-                .toList());
+        guard.watch(processes.values().stream().map(NodeProcess::handle).toList());
     }
 
     ProcessHandle process(final int id) {
-        return ProcessHandle.of(processes.get(id).pid()).orElseThrow();
+        return processes.get(id).handle();
     }
 
     /** SIGKILL; does not wait. */

@@ -223,7 +223,7 @@ final class ReportTables {
             values[round] = measurement.run();
         }
         Arrays.sort(values);
-        final double median = (values[(rounds - 1) / 2] + values[rounds / 2]) / 2;
+        final double median = Series.median(Arrays.stream(values));
         return String.format(Locale.ROOT, "%,.0f (%,.0f to %,.0f)", median, values[0], values[rounds - 1]);
     }
 

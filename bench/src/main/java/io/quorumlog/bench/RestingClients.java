@@ -31,7 +31,7 @@ final class RestingClients {
         }
     }
 
-    static long busyNs(final ProcessHandle process) throws IOException {
+    private static long busyNs(final ProcessHandle process) throws IOException {
         return process.info()
                 .totalCpuDuration()
                 .orElseThrow(() -> new IOException("this system does not tell another process's processor time"))

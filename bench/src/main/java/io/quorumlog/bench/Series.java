@@ -43,7 +43,7 @@ final class Series {
         return median(rounds.stream().mapToDouble(figure));
     }
 
-    private static double median(final DoubleStream values) {
+    static double median(final DoubleStream values) {
         final double[] sorted = values.sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
