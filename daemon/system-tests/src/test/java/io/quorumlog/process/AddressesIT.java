@@ -42,7 +42,7 @@ final class AddressesIT {
         assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "there is no IPv6 here");
         final Set<String> expected =
                 Set.of(cluster.clientAddress(1), cluster.clientAddress(2), cluster.clientAddress(3));
-        cluster.startAll();
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
         long last = 0;
         for (final int leader : new int[] {1, 2}) {
             cluster.lead(leader);
@@ -72,8 +72,10 @@ final class AddressesIT {
             }
             assertEquals(expected, told);
             for (final String address : told) {
-                try (QuorumLogClient client =
-                        QuorumLogClient.builder().servers(address).build()) {
+                try (QuorumLogClient client = QuorumLogClient.builder()
+                        .servers(address)
+                        .timeout(ProcessCluster.PATIENCE)
+                        .build()) {
                     last = client.append(address.getBytes(StandardCharsets.UTF_8));
                 }
             }

@@ -23,6 +23,7 @@ final class BlankMemberIT {
 
     @Test
     void aWipedFollowerCountsAgainOnAnIdleCluster() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long before = cluster.append("before");
         final int wiped = cluster.follower(leader);
@@ -77,6 +78,7 @@ final class BlankMemberIT {
     /** The leader has to send it entries that nobody may append any more. */
     @Test
     void aWipedMemberIsNotSentMoreThanMembersTakeNowAndTheLeaderSaysWhatToDo() throws IOException {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.setting("max-entry-bytes", 2 * LARGE_BYTES);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
@@ -86,7 +88,7 @@ final class BlankMemberIT {
         final long small = cluster.append("small");
         untilTrue(
                 "the leader to say so",
-                () -> cluster.node(cluster.leader())
+                () -> cluster.node(cluster.awaitLeader())
                         .output()
                         .matches("(?s).* ERROR member " + wiped + " needs entry \\d+ of " + LARGE_BYTES + " bytes, .*"
                                 + "restore the previous value, at least " + LARGE_BYTES + ".*"));
@@ -112,6 +114,7 @@ final class BlankMemberIT {
 
     @Test
     void membersThatAllMoveAtOnceGoOn() throws IOException {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.startAll();
         cluster.append("before");
         cluster.killAll();

@@ -12,12 +12,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Somebody changes {@code election-timeout-ms} on one member after the other, and nobody appends meanwhile. */
 @Tag("slow")
 class ChangedTimeoutIT {
-    private static final int LONG_MS = 4_000;
-    /** Ten election timeouts of the members that are not changed yet. */
+    private static final int SHORT_MS = 1_000;
+    /** A quarter of it, the heartbeat interval of an idle leader, is more than the others wait. */
+    private static final int LONG_MS = 16_000;
+    /** The members that are not changed yet campaign after two of their election timeouts at the latest. */
     private static final Duration REST = Duration.ofSeconds(3);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", SHORT_MS);
 
     /** The mistake: its heartbeats are as few as its own timeout bears, and the others depose it at rest. */
     @Test
@@ -28,15 +30,19 @@ class ChangedTimeoutIT {
         cluster.terminate(changed);
         cluster.setting("election-timeout-ms", LONG_MS);
         cluster.start(changed);
-        cluster.awaitFollows(changed, other, 2);
+        cluster.awaitCommit(changed, 2);
         cluster.lead(changed);
         final long term = cluster.term();
 
         ProcessCluster.pass(REST);
         assertEquals(term, cluster.term(), cluster.node(other)::output);
 
-        assertSays(changed, "member " + other + " has election-timeout-ms=300, but this member has " + LONG_MS);
-        assertSays(other, "member " + changed + " has election-timeout-ms=" + LONG_MS + ", but this member has 300");
+        assertSays(
+                changed,
+                "member " + other + " has election-timeout-ms=" + SHORT_MS + ", but this member has " + LONG_MS);
+        assertSays(
+                other,
+                "member " + changed + " has election-timeout-ms=" + LONG_MS + ", but this member has " + SHORT_MS);
     }
 
     private void assertSays(final int id, final String text) {

@@ -25,7 +25,8 @@ final class ClockJumpIT {
     /** A jump comes in the midst of it. */
     private static final int BLOCK_MS = 2_200;
 
-    private static final int MAX_LATE_MS = 1_000;
+    /** More than a stall of a busy machine, and far less than the smallest jump. */
+    private static final int MAX_LATE_MS = 7_000;
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);

@@ -33,10 +33,13 @@ final class CloneIT {
     private static final int COPIED = 1;
 
     private static final Duration STAY = Duration.ofSeconds(5);
+    /** As long as it can be if the copy is to time out during its stay. */
+    private static final int ELECTION_TIMEOUT_MS = 2_000;
+
     private static final int MAX_LINES = 20;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -17,6 +17,7 @@ final class ClusterIT {
 
     @Test
     void aFollowerNamesTheLeadersClientAddress() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int follower = cluster.follower(leader);
         try (RespClient client = cluster.client(follower)) {
@@ -31,14 +32,13 @@ final class ClusterIT {
     void withoutAMajorityNothingIsAcknowledgedAndReadsGoOn() {
         final int leader = cluster.startAll();
         final long index = cluster.append("kept");
+        cluster.awaitCommit(leader, index);
         for (int id = 1; id <= 3; id++) {
             if (id != leader) {
                 cluster.kill(id);
             }
         }
-        ProcessCluster.untilTrue(
-                "the leader to step down",
-                () -> !"leader".equals(cluster.status(leader).get("role")));
+        ProcessCluster.untilTrue("the leader to step down", () -> cluster.figure(leader, "leader_id") == 0);
 
         try (RespClient client = cluster.client(leader)) {
             assertTrue(client.call("APPEND", "x") instanceof RespClient.Failure failure
@@ -50,8 +50,14 @@ final class ClusterIT {
 
     @Test
     void leadershipIsTransferredToTheMemberAskedFor() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int target = cluster.follower(leader);
+        // Until the target's disk has caught up, the leader takes it for blank.
+        final String matched = ",match_index=" + cluster.append("before") + ",";
+        ProcessCluster.untilTrue(
+                "the target to acknowledge the entry",
+                () -> cluster.status(leader).getOrDefault("member_" + target, "").contains(matched));
         try (RespClient client = cluster.client(leader)) {
             assertInstanceOf(RespClient.Failure.class, client.call("TRANSFER", 9));
             assertEquals("OK", client.call("TRANSFER", target));
@@ -63,6 +69,7 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void aTransferToADeadMemberFailsAndTheLeaderStays() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int target = cluster.follower(leader);
         cluster.kill(target);
@@ -74,6 +81,7 @@ final class ClusterIT {
 
     @Test
     void everyEntryIsThereAfterAllNodesWereRestarted() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final List<String> payloads = new ArrayList<>();
         try (RespClient client = cluster.client(cluster.startAll())) {
             for (int i = 0; i < 50; i++) {
@@ -134,6 +142,7 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void anUncommittedTailOfAPausedLeaderIsReplaced() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         cluster.append("before");
         for (int id = 1; id <= 3; id++) {

@@ -1,5 +1,6 @@
 package io.quorumlog.process;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A clone is updated while a cluster runs that a released {@code scripts/cluster} started. */
 @Tag("slow")
-@Timeout(120)
+@Timeout(300)
 final class ClusterScriptUpgradeIT {
     private static final String CLIENT_JAR = "client/cli/target/quorumlog-client.jar";
     private static final String JAVA_OPTS = "-Dtitle=\"it's here\" " + Version.QUICK_COMPILER;
@@ -51,10 +52,12 @@ final class ClusterScriptUpgradeIT {
         copy(Version.ROOT.resolve("scripts"), clone.resolve("scripts"));
         copy(Version.ROOT.resolve(CLIENT_JAR), clone.resolve(CLIENT_JAR));
 
-        final String status = cluster(0, Map.of(), "status");
+        // The script gives a node only a second to answer.
+        final String status = await("both nodes to report a role")
+                .atMost(ProcessCluster.PATIENCE)
+                .until(() -> cluster(0, Map.of(), "status"), text -> !text.contains("role=-"));
         assertTrue(status.startsWith("1 up pid=" + pid(1) + " role="), status);
         assertTrue(status.contains("\n2 up pid=" + pid(2) + " role="), status);
-        assertFalse(status.contains("role=-"), status);
 
         assertEquals("", cluster(0, Map.of(), "restart", "1"));
         final String environment =

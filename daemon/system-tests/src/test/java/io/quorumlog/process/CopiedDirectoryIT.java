@@ -110,6 +110,7 @@ final class CopiedDirectoryIT {
         try (AppendLoad load = new AppendLoad(cluster, 2, 2_000)) {
             for (int id = 1; id <= 3; id++) {
                 load.awaitMore(500);
+                awaitDurable(id, before + 500L * id);
                 copies.add(DirectoryCopy.of(cluster.dataDir(id)));
             }
             load.awaitMore(500);
@@ -201,6 +202,10 @@ final class CopiedDirectoryIT {
             cluster.awaitCommit(id, cluster.figure(cluster.awaitLeader(), "commit_index"));
             assertFalse(says(id, "copy"), cluster.node(id)::output);
         }
+    }
+
+    private void awaitDurable(final int id, final long index) {
+        untilTrue("node " + id + " to store " + index, () -> cluster.figure(id, "durable_index") >= index);
     }
 
     private boolean says(final int id, final String text) {

@@ -56,6 +56,7 @@ final class DamagedFilesIT {
 
     @Test
     void aMemberWithARottenEntryNamesItAndGetsItFromTheLeaderAndDisturbsNobody() throws IOException {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -63,6 +64,7 @@ final class DamagedFilesIT {
         try (load) {
             load.surge(full -> {
                 full.awaitMore(300);
+                awaitCommitted(victim, leader);
                 assertEquals(0, cluster.terminate(victim));
             });
             rot(victim);
@@ -82,7 +84,7 @@ final class DamagedFilesIT {
         }
 
         load.check(cluster.awaitEqualLogs());
-        assertEquals(leader, cluster.leader());
+        assertEquals(leader, cluster.awaitLeader());
         assertEquals(term, cluster.figure(leader, "term"));
         assertEquals(0, cluster.terminate(victim));
         cluster.node(victim).forgetOutput();

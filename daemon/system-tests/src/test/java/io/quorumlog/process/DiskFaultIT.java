@@ -53,16 +53,18 @@ final class DiskFaultIT {
 
     @Test
     void aLeaderWhoseFlushesHangLeavesOfficeAnswersAndFollowsWhenTheDiskIsBack() {
-        final int leader = cluster.startAll();
+        cluster.startAll();
+        final int leader;
         // Enough to use up what was reserved for the log: it must not be the event loop that then waits for the disk.
         final AppendLoad load = new AppendLoad(cluster, 2, 50_000);
         try (load) {
             load.awaitMore(50);
+            leader = cluster.awaitLeader();
             try (SystemCallFaults disk = SystemCallFaults.inject(
                     cluster.node(leader), SystemCallFaults.FLUSHES_AND_WRITES, SystemCallFaults.HANGS)) {
                 final long hangsSinceNs = System.nanoTime();
                 ProcessCluster.untilTrue(
-                        "the leader to leave office", () -> !role(leader).equals("leader"));
+                        "the leader to leave office", () -> !List.of("leader", "silent").contains(role(leader)));
                 final long tookMs = (System.nanoTime() - hangsSinceNs) / 1_000_000;
                 assertTrue(tookMs > 5 * ELECTION_TIMEOUT_MS, "left office after " + tookMs + " ms");
                 final long elections = cluster.figure(leader, "elections_total");
@@ -110,6 +112,7 @@ final class DiskFaultIT {
 
     @Test
     void aNodeStartedAgainAndAgainOnASickDiskDisturbsNobody() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -127,7 +130,7 @@ final class DiskFaultIT {
                 assertTrue(lines.get(0).contains("Input/output error"), lines.get(0));
                 load.awaitMore(20);
             }
-            assertEquals(leader, cluster.leader());
+            assertEquals(leader, cluster.awaitLeader());
             assertEquals(term, cluster.figure(leader, "term"));
             cluster.start(victim);
         }

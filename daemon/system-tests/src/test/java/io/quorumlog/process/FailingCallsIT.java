@@ -78,6 +78,7 @@ final class FailingCallsIT {
     /** There are file systems that can't reserve; what has been written once can be written again. */
     @Test
     void whereSpaceCantBeReservedItIsFilled() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final AppendLoad load = AppendLoad.paced(cluster, 1);
@@ -87,7 +88,7 @@ final class FailingCallsIT {
             load.awaitMore(50);
         }
 
-        assertEquals(leader, cluster.leader());
+        assertEquals(leader, cluster.awaitLeader());
         assertEquals(term, cluster.figure(leader, "term"));
         load.check(cluster.awaitEqualLogs());
     }
@@ -99,6 +100,7 @@ final class FailingCallsIT {
         final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             new LargeAppends(cluster).append(FILE_MIB);
+            cluster.awaitCommit(victim, cluster.figure(cluster.awaitLeader(), "commit_index"));
             final NodeProcess node = cluster.node(victim);
             final Path[] files =
                     Commands.filesBelow(cluster.dataDir(victim), LOG_FILES).toArray(Path[]::new);
@@ -118,6 +120,7 @@ final class FailingCallsIT {
 
     @Test
     void aCallThatFailsEndsAStartWithALine() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -143,7 +146,7 @@ final class FailingCallsIT {
         }
 
         load.check(cluster.awaitEqualLogs());
-        assertEquals(leader, cluster.leader());
+        assertEquals(leader, cluster.awaitLeader());
         assertEquals(term, cluster.figure(leader, "term"));
     }
 

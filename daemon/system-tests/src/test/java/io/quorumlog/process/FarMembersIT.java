@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members on two continents: a message and its answer take 150 ms, half an election timeout as it comes, or longer than one. */
 @Tag("faults")
+@Tag("timing")
 final class FarMembersIT {
     /** Of each machine to the middle of the network. */
     private static final int WAY_MS = 37;

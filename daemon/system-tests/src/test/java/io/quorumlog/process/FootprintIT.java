@@ -71,18 +71,19 @@ final class FootprintIT {
 
     @Test
     void theClientWritesNothingAndConnectsToNodesOnly() throws Exception {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final Path home = Files.createDirectory(cluster.directory().resolve("home"));
         final Path trace = cluster.directory().resolve("trace");
-        final ProcessBuilder builder =
-                Version.TODAY.script("client", List.of("--servers", cluster.servers(), "append", "x"));
+        final ProcessBuilder builder = Version.TODAY.script(
+                "client", List.of("--servers", cluster.servers(), "--timeout", "60", "append", "x"));
         builder.redirectErrorStream(true);
         builder.redirectOutput(cluster.directory().resolve("client.log").toFile());
         trace(builder, trace);
         builder.environment().put("HOME", home.toString());
         builder.environment().put("JAVA_OPTS", "-Duser.home=" + home);
         final Process client = builder.start();
-        assertTrue(client.waitFor(60, TimeUnit.SECONDS));
+        assertTrue(client.waitFor(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertEquals(0, client.exitValue());
 
         final List<String> lines = endOf(trace, client.pid());

@@ -65,6 +65,8 @@ final class ForeignClientsIT {
         final ProtocolCommand read = () -> "READ".getBytes(StandardCharsets.US_ASCII);
         try (Jedis jedis = new Jedis("127.0.0.1", port)) {
             assertEquals("PONG", jedis.ping());
+            // The default of two seconds is too short for a flush on a busy machine.
+            jedis.getConnection().setSoTimeout((int) ProcessCluster.PATIENCE.toMillis());
 
             final long index = (Long) jedis.sendCommand(append, "h\u00e9llo");
 

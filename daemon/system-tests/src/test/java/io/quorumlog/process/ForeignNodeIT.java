@@ -17,11 +17,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ForeignNodeIT {
     private static final int FOREIGN = 3;
     private static final Duration STAY = Duration.ofSeconds(5);
+    /** As long as it can be if the foreign node is to time out during its stay. */
+    private static final int ELECTION_TIMEOUT_MS = 2_000;
     /** Each node says it of each connection once, and of few connections. */
     private static final int MAX_LINES = 10;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
 
     @RegisterExtension
     final ProcessCluster others = new ProcessCluster(3);
@@ -29,7 +31,7 @@ final class ForeignNodeIT {
     @Test
     void aNodeOfAnotherClusterDisturbsNobodyAndLearnsNothing() {
         others.startAll();
-        others.append("of another cluster");
+        others.awaitCommit(FOREIGN, others.append("of another cluster"));
         others.killAll();
         cluster.startAll();
         cluster.lead(1);

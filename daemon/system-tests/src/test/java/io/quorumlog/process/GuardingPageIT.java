@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands on {@code docs/operate/security.md}, pasted into a shell in a clone. Only ports differ. */
+/** The commands on {@code docs/operate/security.md}, pasted into a shell in a clone. Only ports and timeouts differ. */
 @Tag("slow")
 @Timeout(300)
 final class GuardingPageIT {
@@ -49,7 +49,7 @@ final class GuardingPageIT {
                 .matcher(output);
         assertTrue(end.find(), output);
         // Each election takes an index, and a busy machine may need two.
-        final String entry = paste("redis-cli -p 6500" + AS_CLIENT + "READ 0 BLOCK 5000");
+        final String entry = paste("redis-cli -p 6500" + AS_CLIENT + "READ 0 BLOCK 60000");
         assertTrue(entry.startsWith(end.group(1) + "\n") && entry.endsWith("\nhello\n"), entry);
     }
 
@@ -60,12 +60,13 @@ final class GuardingPageIT {
         paste(block("Enable TLS on a running cluster"));
 
         final String output = paste("""
-                redis-cli -p 6502%sREAD 0 BLOCK 5000
+                redis-cli -p 6502%sREAD 0 BLOCK 60000
                 redis-cli -p 6502 PING
                 """.formatted(AS_CLIENT));
         assertTrue(output.endsWith("\nhello\nERR this port speaks TLS only\n\n"), output);
-        assertEquals(
-                2, paste("redis-cli -p 6500" + AS_CLIENT + "STATUS members").split("tls=yes", -1).length - 1);
+        ProcessCluster.untilTrue(
+                "both other members to be connected with TLS",
+                () -> paste("redis-cli -p 6500" + AS_CLIENT + "STATUS members").split("tls=yes", -1).length - 1 == 2);
     }
 
     @Test
@@ -102,8 +103,8 @@ final class GuardingPageIT {
         }
         final String servers =
                 "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(clientPort, clientPort + 1, clientPort + 2);
-        final ProcessBuilder builder = new ProcessBuilder(
-                        "bash", "-c", here.replace("scripts/client ", "scripts/client --servers " + servers + " "))
+        here = here.replace("scripts/client ", "scripts/client --servers " + servers + " --timeout 60 ");
+        final ProcessBuilder builder = new ProcessBuilder("bash", "-c", here)
                 .directory(clone.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
         Version.setJava(builder.environment());

@@ -70,7 +70,7 @@ final class HealthIT {
         try (load) {
             load.awaitMore(20);
             try (SystemCallFaults disk = SystemCallFaults.inject(cluster.node(leader), ALL_OF_THE_DISK, HANGS)) {
-                ProcessCluster.untilTrue("another leader", () -> cluster.leader() != leader && cluster.leader() != 0);
+                ProcessCluster.untilTrue("another leader", () -> cluster.awaitLeader() != leader);
                 for (int i = 0; i < 3; i++) {
                     large.append(RESERVED_MIB / 2);
                     assertTrue(isHealthy(leader));

@@ -45,7 +45,7 @@ final class LoadBalancerIT {
     @Test
     void oneAddressFollowsTheLeaderThroughATransferAndAKill() throws Exception {
         final String haproxy = UnpackedTool.HAPROXY.path();
-        cluster.startAll();
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
         final Process proxy = new ProcessBuilder(
                         haproxy, "-db", "-f", configuration().toString())
                 .redirectErrorStream(true)
@@ -53,6 +53,7 @@ final class LoadBalancerIT {
                 .start();
         try (RespClient connected = connectToLeader()) {
             final int first = Integer.parseInt(connected.status().get("node_id"));
+            connected.timeoutMs((int) ProcessCluster.PATIENCE.toMillis());
             cluster.lead(cluster.follower(first));
             assertTrue(
                     connected.isClosedByPeer(), "a client that does not identify itself is disconnected by the proxy");

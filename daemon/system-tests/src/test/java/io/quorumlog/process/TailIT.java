@@ -79,8 +79,10 @@ final class TailIT {
         final Map<Long, String> acknowledged = new ConcurrentHashMap<>();
         final Follower follower = new Follower();
         follower.start();
-        try (QuorumLogClient client =
-                QuorumLogClient.builder().servers(cluster.servers()).build()) {
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(cluster.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build()) {
             final AtomicInteger begun = new AtomicInteger();
             final Thread[] appenders = new Thread[APPENDERS];
             for (int i = 0; i < APPENDERS; i++) {
@@ -97,11 +99,13 @@ final class TailIT {
             for (final Thread appender : appenders) {
                 appender.join();
             }
-            acknowledged.put(client.append(payload(LAST)), LAST);
         }
+        // An election may double this entry. The follower ends at the first one.
+        final long lastIndex = cluster.append(payload(LAST));
         follower.join(ProcessCluster.PATIENCE.toMillis());
         follower.isEnded = true;
         assertNull(follower.failure);
+        assertEquals(LAST, follower.seen.get(follower.last));
         acknowledged.forEach((index, name) -> assertEquals(name, follower.seen.get(index), "at " + index));
         assertEquals(
                 follower.seen.size(), follower.seen.values().stream().distinct().count());
@@ -112,7 +116,7 @@ final class TailIT {
             assertTrue(files.count() >= 3);
         }
         final int other = cluster.follower(leader);
-        cluster.awaitCommit(other, cluster.figure(leader, "commit_index"));
+        cluster.awaitCommit(other, lastIndex);
         endsInMidStream(other);
     }
 
