@@ -39,7 +39,7 @@ final class MetricsIT {
     private static final Set<String> OF_THE_MACHINE = Set.of("QuorumlogSlowDisk", "QuorumlogDiskFillsUp");
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
 
     private int[] httpPorts;
 

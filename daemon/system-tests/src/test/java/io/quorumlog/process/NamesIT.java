@@ -53,6 +53,7 @@ final class NamesIT {
 
     @Test
     void memberThatComesBackUnderAnotherAddressIsFoundSoon() throws IOException {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.tellNames();
         cluster.startAll();
         cluster.awaitAllFollow();

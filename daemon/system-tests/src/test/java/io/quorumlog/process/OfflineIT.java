@@ -55,6 +55,8 @@ final class OfflineIT {
                 "7",
                 "--cluster",
                 "7=127.0.0.1:" + FreePorts.next() + ":" + port,
+                "--election-timeout-ms",
+                "600", // a flush that takes ten of these ends the term, which shifts the indexes
                 "--data-dir",
                 data.toString())) {
             ProcessCluster.untilTrue("a leader", () -> node.output().contains("role=leader"));

@@ -1,7 +1,6 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -72,9 +71,7 @@ final class OldDataIT {
                     .map(entry -> entry.index() + "@" + entry.term())
                     .toList();
             assertTrue(entries.containsAll(heldByMajority(answers, size)), entries::toString);
-            try (RespClient client = cluster.client(cluster.awaitLeader())) {
-                assertInstanceOf(Long.class, client.call("APPEND", "one more"));
-            }
+            assertTrue(cluster.append("one more") > 0);
         } finally {
             cluster.close();
         }

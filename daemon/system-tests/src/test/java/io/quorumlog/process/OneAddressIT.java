@@ -21,7 +21,7 @@ final class OneAddressIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
 
     /** A cluster whose members say that clients reach them at the ports of the other one. */
     @RegisterExtension
@@ -58,7 +58,10 @@ final class OneAddressIT {
     void programGoesOnWhenThatMemberDies() {
         cluster.startAll();
         cluster.lead(1);
-        try (QuorumLogClient client = QuorumLogClient.connect(cluster.clientAddress(1));
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                        .servers(cluster.clientAddress(1))
+                        .timeout(LONG)
+                        .build();
                 LogTail tail = client.tail(1)) {
             client.append(bytes("0"));
             assertEquals("0", new String(tail.next(LONG).payload(), StandardCharsets.UTF_8));
@@ -82,7 +85,7 @@ final class OneAddressIT {
     @Test
     void appendStaysOutOfAnotherClusterThatAnswersWhereAMemberShould() {
         cluster.startAll();
-        misnamed.startAll();
+        misnamed.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
         final int follower = misnamed.awaitLeader() == 1 ? 2 : 1;
         assertNotEquals(cluster.status(1).get("cluster_id"), misnamed.status(1).get("cluster_id"));
 

@@ -57,15 +57,16 @@ final class ProbesIT {
 
     @Test
     void healthyNodesAreReadyAndTellHowLongAppendsTake() throws Exception {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = startAll();
         for (int i = 0; i < 20; i++) {
             cluster.append("entry " + i);
         }
 
         for (int id = 1; id <= 3; id++) {
-            assertEquals(new Answer(200, "live"), ask(id, "/health/live"));
+            awaitAnswer(id, "/health/live", new Answer(200, "live"));
             awaitAnswer(id, "/health/ready", new Answer(200, "ready"));
-            final String text = ask(id, "/metrics").text();
+            final String text = metrics(id);
             assertEquals(id == leader ? 1 : 0, value(text, "quorumlog_role{role=\"leader\"}"));
             assertTrue(value(text, "quorumlog_flush_duration_seconds_count") > 0, text);
             assertTrue(value(text, "process_resident_memory_bytes") > 1e7, text);
@@ -89,7 +90,7 @@ final class ProbesIT {
         }
 
         awaitAnswer(leader, "/health/ready", new Answer(503, "no leader"));
-        assertEquals(new Answer(200, "live"), ask(leader, "/health/live"));
+        awaitAnswer(leader, "/health/live", new Answer(200, "live"));
         assertThrows(IOException.class, () -> ask(leader % 3 + 1, "/health/live"));
     }
 
@@ -218,15 +219,19 @@ final class ProbesIT {
     }
 
     private Answer ask(final int id, final String path) throws IOException, InterruptedException {
+        return ask(id, path, PROBE_LIMIT);
+    }
+
+    private Answer ask(final int id, final String path, final Duration limit) throws IOException, InterruptedException {
         final HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(id) + path))
-                .timeout(PROBE_LIMIT)
+                .timeout(limit)
                 .build();
         final HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         return new Answer(response.statusCode(), response.body().strip());
     }
 
     private String metrics(final int id) throws IOException, InterruptedException {
-        return ask(id, "/metrics").text();
+        return ask(id, "/metrics", ProcessCluster.PATIENCE).text();
     }
 
     private void awaitAnswer(final int id, final String path, final Answer expected) {

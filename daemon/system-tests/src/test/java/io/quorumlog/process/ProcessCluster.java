@@ -36,6 +36,8 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     public static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final int TAIL_LINES = 60;
+    /** Longer than a busy machine stalls a node, because tests assert on a single answer. */
+    private static final int STATUS_TIMEOUT_MS = 6_000;
 
     private final int size;
     private final Map<String, String> settings = new LinkedHashMap<>();
@@ -352,7 +354,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
 
     /** A node's STATUS; empty if it does not answer. */
     public Map<String, String> status(final int id) {
-        try (RespClient client = client(id).timeoutMs(2_000)) {
+        try (RespClient client = client(id).timeoutMs(STATUS_TIMEOUT_MS)) {
             return client.status();
         } catch (final UncheckedIOException noAnswer) {
             return Map.of();

@@ -73,6 +73,9 @@ final class PrometheusServer implements AutoCloseable {
         try {
             final HttpResponse<String> response =
                     http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+            if (response.statusCode() == 503) {
+                throw new IOException("the server is not ready: " + response.body());
+            }
             final JsonNode answer = JSON.readTree(response.body());
             if (!answer.path("status").asString().equals("success")) {
                 throw new AssertionError(path + ": " + response.body());

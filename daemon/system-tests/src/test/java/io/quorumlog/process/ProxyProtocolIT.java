@@ -2,7 +2,6 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +41,8 @@ final class ProxyProtocolIT {
         try (RespClient client = cluster.client(1)) {
             assertEquals(List.of(), client.call("READ", 1));
         }
-        final String output = cluster.node(1).output();
-        assertTrue(output.contains("closed=\"the PROXY protocol is not supported"), output);
+        ProcessCluster.untilTrue(
+                "the node to log the reason",
+                () -> cluster.node(1).output().contains("closed=\"the PROXY protocol is not supported"));
     }
 }

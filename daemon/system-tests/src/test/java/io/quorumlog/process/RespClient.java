@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
  * what is pushed.
  */
 public final class RespClient implements AutoCloseable {
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 20_000;
     /** The other end's kernel answers, however busy its processes are. */
     private static final int CONNECT_TIMEOUT_MS = 1_000;
 

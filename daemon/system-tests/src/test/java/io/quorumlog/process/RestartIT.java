@@ -38,8 +38,6 @@ final class RestartIT {
     private static final int RESTARTS = 15;
     private static final int DEAD_CONNECTIONS = 1_000;
     private static final long PACE_NS = Duration.ofMillis(10).toNanos();
-    /** For tests that count terms: longer than a busy machine stalls a node, so that only restarts cause elections. */
-    private static final int LONG_ELECTION_TIMEOUT_MS = 2_000;
     /** Of Linux: a line a socket, with its local address, its peer's and its state. */
     private static final List<Path> SOCKETS = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 
@@ -48,7 +46,7 @@ final class RestartIT {
 
     @Test
     void rollingRestartsAreHiddenFromUsersOfTheClient() throws InterruptedException {
-        cluster.setting("election-timeout-ms", LONG_ELECTION_TIMEOUT_MS);
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final long firstTerm = cluster.figure(cluster.startAll(), "term");
         final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
         final ConcurrentLinkedQueue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -158,7 +156,7 @@ final class RestartIT {
     @Test
     void aNodeRestartedAgainAndAgainAmidDeadConnectionsListensEachTimeAtOnce() throws IOException {
         assumeTrue(SOCKETS.stream().allMatch(Files::isReadable), SOCKETS + " are not there to count connections");
-        cluster.setting("election-timeout-ms", LONG_ELECTION_TIMEOUT_MS);
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -219,6 +217,7 @@ final class RestartIT {
     /** Days roll over and clocks are put forward in some zones, not in files' names. */
     @Test
     void membersInAllCountriesAndZonesAreOfOneMind() throws IOException {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final List<Map<String, String>> countries = List.of(
                 country("tr", "TR", "Pacific/Apia", "ISO-8859-9"),
                 country("ar", "EG", "America/New_York", "US-ASCII"),

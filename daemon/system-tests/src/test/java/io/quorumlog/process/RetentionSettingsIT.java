@@ -44,6 +44,8 @@ final class RetentionSettingsIT {
 
     @Test
     void absentMemberThatKeepsEverythingCountsAcrossRestartsUntilItAgrees() {
+        // Member 1 must stay the leader. A longer timeout would delay the election while member 3 is absent.
+        cluster.setting("election-timeout-ms", 2_000);
         cluster.start(1, LIMITED);
         cluster.start(2);
         cluster.start(3);
@@ -101,6 +103,7 @@ final class RetentionSettingsIT {
 
     @Test
     void trimmedSecretLeavesEveryDiskAndIsNotCopiedToANewOne() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int wiped = cluster.follower(cluster.startAll());
         untilTrue("level 2", () -> cluster.figure(cluster.awaitLeader(), "level") == 2);
         final long secret = cluster.append("hunter2-secret");

@@ -127,7 +127,7 @@ final class ScriptSettingsIT extends ScriptFixture {
         assertEquals(new Outcome(0, ""), run(List.of("cluster", "restart", "1")));
         final Outcome known = run(List.of("cluster", "start"));
         assertEquals(0, known.status(), known.output());
-        assertEquals("leader", field(1, "role"));
+        awaitLeaderInStatus();
         assertEquals(Map.of("QUORUMLOG_USERS", users.toString()), settingsOf(1));
         assertFalse(Files.readString(clone.resolve("data/settings-1")).contains("secret"));
     }
@@ -148,14 +148,20 @@ final class ScriptSettingsIT extends ScriptFixture {
         assertEquals(0, started.status(), started.output());
 
         settings.keySet().forEach(name -> environment.put(name, null));
-        assertEquals("leader", field(1, "role"));
+        awaitLeaderInStatus();
         assertEquals(new Outcome(0, ""), run(List.of("cluster", "restart", "1")));
         assertEquals(0, run(List.of("cluster", "start")).status());
 
         final TestCertificates other = TestCertificates.in(clone.resolve("other"));
         environment.put("QUORUMLOG_TLS_CA", other.ca().toString());
-        final Outcome untrusted = run(List.of("cluster", "status"));
-        assertTrue(untrusted.output().contains("cluster: TLS connection failed: "), untrusted.output());
+        ProcessCluster.untilTrue(
+                "the status to report the TLS failure",
+                () -> run(List.of("cluster", "status")).output().contains("cluster: TLS connection failed: "));
+    }
+
+    /** The script gives a node only a second to answer. */
+    private void awaitLeaderInStatus() {
+        ProcessCluster.untilTrue("the status to show the leader", () -> "leader".equals(field(1, "role")));
     }
 
     /** What a node that runs has of its settings in its environment, but for the one that each gets. */

@@ -2,6 +2,7 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -18,14 +19,20 @@ final class SmallLibraryIT {
     private static final long MOST_RESIDENT_KIB = 200 << 10;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
 
     @Test
     void logIsWholeAndMemoryBoundedWithoutTheSystemsHelp() {
         final Map<String, String> environment = PreloadedLibrary.build("small-libc", cluster.directory());
         startAll(environment);
 
-        new LargeAppends(cluster).append(LARGE_ENTRIES);
+        // The entries are counted, so no append may time out and be replaced by another.
+        final String padding = "/" + "x".repeat((1 << 20) - 16);
+        try (RespClient client = cluster.client(cluster.awaitLeader())) {
+            for (int i = 0; i < LARGE_ENTRIES; i++) {
+                assertInstanceOf(Long.class, client.call("APPEND", i + padding));
+            }
+        }
         final long last = cluster.append("the last one");
         for (int id = 1; id <= 3; id++) {
             cluster.awaitCommit(id, last);

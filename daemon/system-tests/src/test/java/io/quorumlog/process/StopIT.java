@@ -35,6 +35,7 @@ final class StopIT {
 
     @Test
     void aLeaderHandsOverAndEveryNodeEndsWithStatusZero() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         cluster.append("before");
         final long term = cluster.figure(leader, "term");

@@ -285,10 +285,12 @@ final class TlsIT {
         final DefaultJedisClientConfig config = DefaultJedisClientConfig.builder()
                 .user("app")
                 .password(PASSWORD)
+                .timeoutMillis((int) ProcessCluster.PATIENCE.toMillis())
                 .sslOptions(redis.clients.jedis.SslOptions.builder()
                         .truststore(signers, "changeit".toCharArray())
                         .build())
                 .build();
+        findLeader(); // keytool may have taken seconds
         try (Jedis jedis = new Jedis(new HostAndPort("127.0.0.1", CLUSTER.clientPort(leader)), config)) {
             assertInstanceOf(
                     Long.class, jedis.sendCommand(() -> "APPEND".getBytes(StandardCharsets.US_ASCII), "jedis"));
@@ -374,7 +376,7 @@ final class TlsIT {
     }
 
     private Object lastIndex() {
-        try (RespClient client = CLUSTER.client(leader)) {
+        try (RespClient client = CLUSTER.client(CLUSTER.awaitLeader())) {
             return client.call("LAST");
         }
     }
@@ -467,7 +469,7 @@ final class TlsIT {
         } finally {
             threads.shutdownNow();
         }
-        assertEquals(leader + " in term " + term, CLUSTER.leader() + " in term " + CLUSTER.term());
+        assertEquals(leader + " in term " + term, CLUSTER.awaitLeader() + " in term " + CLUSTER.term());
     }
 
     /** Comes last, for it uses up the lines that a node logs of refused clients. */
@@ -481,7 +483,9 @@ final class TlsIT {
                 stalled.add(socket);
                 socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1}); // the beginning of a record
             }
-            try (QuorumLogClient client = javaClient().build()) {
+            // Less than the 30 s after which the node ends these handshakes anyway.
+            try (QuorumLogClient client =
+                    javaClient().timeout(Duration.ofSeconds(20)).build()) {
                 assertEquals(lastIndex(), client.last());
             }
             final int left = clientConnections();

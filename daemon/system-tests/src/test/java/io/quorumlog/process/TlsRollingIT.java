@@ -2,7 +2,6 @@ package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.tls.TlsFiles;
@@ -157,7 +156,9 @@ final class TlsRollingIT {
         assertFalse(cluster.status(1).get("member_3").contains("connected=yes"));
         restart(3, 3);
         cluster.awaitAllCount();
-        assertTrue(cluster.status(1).get("member_3").contains("connected=yes"));
+        ProcessCluster.untilTrue(
+                "member 3 to be connected",
+                () -> cluster.status(1).getOrDefault("member_3", "").contains("connected=yes"));
     }
 
     private Map<String, String> environment(final int id) {

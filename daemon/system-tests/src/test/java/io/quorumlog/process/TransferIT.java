@@ -38,8 +38,8 @@ final class TransferIT {
     @ParameterizedTest
     @EnumSource
     void transferToOneWhoCannotLeadFailsSoonAndForGood(final Target target) {
-        final int leader = cluster.startAll();
-        cluster.awaitAllFollow();
+        cluster.startAll();
+        final int leader = cluster.awaitAllFollow();
         final int follower = cluster.follower(leader);
         final long term = cluster.term();
         final boolean isIdle = target.name().endsWith("_AND_UP_TO_DATE");

@@ -35,7 +35,7 @@ final class UpgradeIT {
     private static final int FILE_MIB = 70;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
 
     private final Map<Long, String> appended = new HashMap<>();
     private int clients;
@@ -182,6 +182,7 @@ final class UpgradeIT {
                         .contains("it allows only level 1, but this cluster is at level 2 since entry " + raised
                                 + ": upgrade that member"));
         replace(late, Version.TODAY);
+        cluster.awaitCommit(late, raised.get());
         assertEquals(2, cluster.figure(late, "level"));
 
         assertEquals(0, cluster.terminate(late), cluster.node(late)::output);
@@ -298,9 +299,11 @@ final class UpgradeIT {
         final long from = appendText("from here on");
         final ProcessBuilder program = version.program(classes, EveryCallOf64285a0.class, servers);
         program.command().addAll(1, List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        try (ClientProcess text = client(version.script("client", List.of("--servers", servers)), version + " client");
+        try (ClientProcess text = client(
+                        version.script("client", List.of("--servers", servers, "--timeout", "60")),
+                        version + " client");
                 ClientProcess tail = client(
-                        version.script("client", List.of("--servers", servers, "tail", Long.toString(from))),
+                        version.script("client", List.of("--servers", servers, "--timeout", "60", "tail", Long.toString(from))),
                         version + " tail");
                 ClientProcess library = client(program, version + " library")) {
             assertEquals(EveryCallOf64285a0.READY, library.awaitLine(1), library::toString);

@@ -57,7 +57,7 @@ final class UsersIT {
     @BeforeEach
     void writeUsers() throws Exception {
         file = cluster.directory().resolve("users");
-        cluster.setting("users", file);
+        cluster.setting("users", file).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         write(user("test", "admin", password));
     }
 
@@ -174,7 +174,11 @@ final class UsersIT {
     }
 
     private static JedisClientConfig config(final String user, final String password) {
-        return DefaultJedisClientConfig.builder().user(user).password(password).build();
+        return DefaultJedisClientConfig.builder()
+                .user(user)
+                .password(password)
+                .timeoutMillis((int) ProcessCluster.PATIENCE.toMillis())
+                .build();
     }
 
     @Test
