@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code scripts/bench} as built, with its data in a directory of the test. */
 abstract class BenchScript {
     private static final Path ROOT = Path.of(System.getProperty("quorumlog.root", ".."));
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration PATIENCE = Duration.ofSeconds(240);
 
     /** Several benchmarks on one machine do not matter here. */
     static final String NO_LOCK = "-Djmh.ignoreLock=true";

@@ -18,6 +18,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class JmhBenchmarksIT extends BenchScript {
+    /** An unplanned election, or a transfer that times out, would end the benchmark. */
+    private static final String STABLE_LEADER = " -p electionTimeoutMs=2000";
+
     @Test
     void commitsAreMeasuredInThroughputAndLatency() {
         final String json = benchmark("commit -wi 0 -i 1 -r 1 -p inFlight=16");
@@ -28,7 +31,7 @@ final class JmhBenchmarksIT extends BenchScript {
 
     @Test
     void anElectionIsMeasured() {
-        final String json = benchmark("election kill -wi 0 -i 1");
+        final String json = benchmark("election kill -wi 0 -i 1" + STABLE_LEADER);
 
         assertAllPositive(1, sections(json, "primaryMetric"), "score");
     }
@@ -36,7 +39,7 @@ final class JmhBenchmarksIT extends BenchScript {
     @Test
     @Tag("faults")
     void everyChangeOfLeaderIsMeasuredAgainAndAgain() {
-        final String json = benchmark("election -wi 0 -i 2");
+        final String json = benchmark("election -wi 0 -i 2" + STABLE_LEADER);
 
         assertAllPositive(4, sections(json, "primaryMetric"), "score");
     }

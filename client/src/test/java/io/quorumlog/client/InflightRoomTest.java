@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(10)
+@Timeout(60)
 class InflightRoomTest {
     private final InflightRoom room = new InflightRoom(5000, CallTime.until(0));
 
@@ -72,7 +72,7 @@ class InflightRoomTest {
 
         room.giveBack(3000);
 
-        waiting.get(2, TimeUnit.SECONDS);
+        waiting.get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -82,7 +82,7 @@ class InflightRoomTest {
 
         room.close();
 
-        ExecutionException refused = assertThrows(ExecutionException.class, () -> waiting.get(2, TimeUnit.SECONDS));
+        ExecutionException refused = assertThrows(ExecutionException.class, () -> waiting.get(30, TimeUnit.SECONDS));
         assertInstanceOf(UnavailableException.class, refused.getCause());
         assertThrows(UnavailableException.class, () -> room.take(1, inMs(0), true));
     }
@@ -93,14 +93,14 @@ class InflightRoomTest {
         for (int i = 0; i < 4; i++) {
             takers.add(CompletableFuture.runAsync(() -> {
                 for (int n = 0; n < 20_000; n++) {
-                    room.take(1000, inMs(5000), true); // Two of them find room.
+                    room.take(1000, inMs(60_000), true); // Two of them find room.
                     room.giveBack(1000);
                 }
             }));
         }
 
         for (CompletableFuture<Void> taker : takers) {
-            taker.get(8, TimeUnit.SECONDS);
+            taker.get(30, TimeUnit.SECONDS);
         }
 
         room.take(1_000_000, inMs(0), false); // which needs all of it

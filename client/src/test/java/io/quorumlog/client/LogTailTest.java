@@ -17,22 +17,26 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(20)
+@Timeout(60)
 class LogTailTest {
     private static final Duration LONG = Duration.ofSeconds(10);
 
     private final FakeNode a = new FakeNode();
     private final FakeNode b = a.peer().follows(a);
-    private final QuorumLogClient client = QuorumLogClient.builder()
-            .servers(a.address() + "," + b.address())
-            .timeout(Duration.ofSeconds(1))
-            .build();
+    private final QuorumLogClient client = client(LONG);
 
     @AfterEach
     void closeAll() {
         client.close();
         a.close();
         b.close();
+    }
+
+    private QuorumLogClient client(Duration timeout) {
+        return QuorumLogClient.builder()
+                .servers(a.address() + "," + b.address())
+                .timeout(timeout)
+                .build();
     }
 
     private void append(int from, int to) {
@@ -140,7 +144,8 @@ class LogTailTest {
 
     @Test
     void tailSaysWhenNobodyAnswersForLong() {
-        try (LogTail tail = client.tail(1)) {
+        try (QuorumLogClient impatient = client(Duration.ofSeconds(1));
+                LogTail tail = impatient.tail(1)) {
             assertNull(tail.next(Duration.ofMillis(100)));
             a.close();
             b.close();
@@ -305,7 +310,8 @@ class LogTailTest {
     @Test
     void readerThatWasBusyForLongGoesOn() throws Exception {
         append(1, 1);
-        try (LogTail tail = client.tail(1)) {
+        try (QuorumLogClient impatient = client(Duration.ofSeconds(1));
+                LogTail tail = impatient.tail(1)) {
             assertNext(tail, 1, 1);
             TimeUnit.MILLISECONDS.sleep(2_100); // no event to wait for: longer than all nodes may be silent
             a.close();
@@ -358,8 +364,14 @@ class LogTailTest {
         assertEquals(List.of(1L, 2L, 3L), seen);
 
         LogTail other = client.tail(2);
-        closeSoon(other);
-        assertEquals(List.of(2L, 3L), other.stream().map(Entry::index).toList());
+        List<Long> streamed = new ArrayList<>();
+        other.stream().forEach(entry -> {
+            streamed.add(entry.index());
+            if (streamed.size() == 2) {
+                closeSoon(other);
+            }
+        });
+        assertEquals(List.of(2L, 3L), streamed);
     }
 
     /** A search for a node goes on when the caller has left, and may end when nobody comes back for what it found. */

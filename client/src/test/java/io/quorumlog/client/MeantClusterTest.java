@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** Addresses at which another cluster answers, and members whose addresses the client was not given. */
 @Timeout(20)
 class MeantClusterTest {
+    private static final Duration LONG = Duration.ofSeconds(15);
     private static final ServerAddress A = new ServerAddress("a", 1);
     private static final ServerAddress B = new ServerAddress("b", 1);
     private static final ServerAddress LEARNED = new ServerAddress("c", 1);
@@ -71,10 +72,10 @@ class MeantClusterTest {
         assertFalse(meant.includes(A, "y"), "b may still be of x");
     }
 
-    private static QuorumLogClient client(FakeNode given) {
+    private static QuorumLogClient client(FakeNode given, Duration timeout) {
         return QuorumLogClient.builder()
                 .servers(given.address())
-                .timeout(Duration.ofSeconds(1))
+                .timeout(timeout)
                 .build();
     }
 
@@ -86,7 +87,7 @@ class MeantClusterTest {
     void appendDoesNotFollowAMemberIntoAnotherCluster() {
         node.ofCluster("x").follows(other);
         other.ofCluster("y");
-        try (QuorumLogClient client = client(node)) {
+        try (QuorumLogClient client = client(node, Duration.ofSeconds(2))) {
             UnavailableException e = assertThrows(UnavailableException.class, () -> client.append(bytes("a")));
 
             assertTrue(e.getMessage().contains("belongs to another cluster, with id y instead of x"), e.getMessage());
@@ -99,7 +100,7 @@ class MeantClusterTest {
         FakeNode follower = node.peer().follows(node);
         follower.withMembers(node.address(), follower.address());
         try (follower;
-                QuorumLogClient client = client(follower)) {
+                QuorumLogClient client = client(follower, LONG)) {
             client.append(bytes("a"));
             client.read(1, 1);
 
@@ -114,18 +115,18 @@ class MeantClusterTest {
     void readerWhosePlaceLiesBeyondANewLogIsTold() {
         node.ofCluster("x");
         node.log().addAll(List.of("1", "2", "3"));
-        try (QuorumLogClient client = client(node);
+        try (QuorumLogClient client = client(node, LONG);
                 LogTail tail = client.tail(3);
                 LogTail first = client.tail(1)) {
-            assertEquals(3, tail.next(Duration.ofSeconds(5)).index());
-            assertEquals(1, first.next(Duration.ofSeconds(5)).index());
+            assertEquals(3, tail.next(LONG).index());
+            assertEquals(1, first.next(LONG).index());
             client.read(4, 1);
 
             node.ofCluster("y");
             node.log().clear();
             node.breakConnections();
 
-            assertTold(() -> tail.next(Duration.ofSeconds(5)));
+            assertTold(() -> tail.next(LONG));
             assertTold(() -> client.read(4, 1));
             assertEquals(List.of(), client.read(1, 1), "that is the place of the next entry");
         }

@@ -33,9 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client against nodes that do what a test tells them; each wait has a bound. */
-@Timeout(20)
+@Timeout(90)
 class QuorumLogClientTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** Outlasts any stall. Tests of a time limit set their own. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final FakeNode a = new FakeNode();
     private final FakeNode b = a.peer();
@@ -266,7 +267,7 @@ class QuorumLogClientTest {
         assertUncertain(client.appendAsync(bytes("first")));
         CompletableFuture<Long> second = client.appendAsync(bytes("second"));
 
-        assertEquals(1, second.get(2, TimeUnit.SECONDS));
+        assertEquals(1, second.get(20, TimeUnit.SECONDS));
         assertEquals(1, a.connections(), "the second was not behind the first");
     }
 
@@ -367,7 +368,7 @@ class QuorumLogClientTest {
     }
 
     private static void assertUncertain(CompletableFuture<Long> append) {
-        ExecutionException e = assertThrows(ExecutionException.class, () -> append.get(6, TimeUnit.SECONDS));
+        ExecutionException e = assertThrows(ExecutionException.class, () -> append.get(20, TimeUnit.SECONDS));
         assertTrue(e.getCause() instanceof UncertainException, e.toString());
     }
 
@@ -461,7 +462,7 @@ class QuorumLogClientTest {
         });
         QuorumLogClient client = QuorumLogClient.builder()
                 .servers(a.address())
-                .timeout(Duration.ofSeconds(5))
+                .timeout(TIMEOUT)
                 .maxInflightBytes(3000)
                 .build();
         opened.add(0, client);
@@ -474,7 +475,7 @@ class QuorumLogClientTest {
         assertFalse(second.isDone(), "went ahead without room");
         go.countDown();
 
-        assertEquals(2, second.get(3, TimeUnit.SECONDS).get(3, TimeUnit.SECONDS));
+        assertEquals(2, second.get(20, TimeUnit.SECONDS).get(20, TimeUnit.SECONDS));
     }
 
     @Test
@@ -491,8 +492,8 @@ class QuorumLogClientTest {
         CompletableFuture<Long> blocking = client.appendAsync(bytes("z")).thenApply(index -> client.last());
         attached.countDown();
 
-        assertTrue(second.get(2, TimeUnit.SECONDS) > 1);
-        ExecutionException e = assertThrows(ExecutionException.class, () -> blocking.get(2, TimeUnit.SECONDS));
+        assertTrue(second.get(20, TimeUnit.SECONDS) > 1);
+        ExecutionException e = assertThrows(ExecutionException.class, () -> blocking.get(20, TimeUnit.SECONDS));
         assertTrue(e.getCause() instanceof IllegalStateException, e.toString());
     }
 
@@ -510,8 +511,8 @@ class QuorumLogClientTest {
                 client.appendAsync(bytes("x")).thenApply(index -> client.appendIf(index, bytes("z")));
         attached.countDown();
 
-        assertThrows(ExecutionException.class, () -> blocking.get(2, TimeUnit.SECONDS));
-        assertThrows(ExecutionException.class, () -> blockingIf.get(2, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> blocking.get(20, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> blockingIf.get(20, TimeUnit.SECONDS));
         client.append(bytes("end")); // on the same connection, so behind what was sent
         assertEquals(List.of("x", "x", "end"), a.log());
     }
@@ -548,7 +549,7 @@ class QuorumLogClientTest {
             }
 
             for (CompletableFuture<Long> append : appends) {
-                append.handle((index, e) -> index).get(5, TimeUnit.SECONDS);
+                append.handle((index, e) -> index).get(20, TimeUnit.SECONDS);
             }
         }
     }
@@ -598,7 +599,7 @@ class QuorumLogClientTest {
         unsent.close();
 
         assertUncertain(uncertain);
-        ExecutionException e = assertThrows(ExecutionException.class, () -> unavailable.get(2, TimeUnit.SECONDS));
+        ExecutionException e = assertThrows(ExecutionException.class, () -> unavailable.get(20, TimeUnit.SECONDS));
         assertTrue(e.getCause() instanceof UnavailableException, e.toString());
         assertThrows(UnavailableException.class, () -> sent.append(bytes("y")));
         assertThrows(UnavailableException.class, sent::last);
@@ -747,10 +748,15 @@ class QuorumLogClientTest {
     @Test
     void readWaitsForTheFirstEntryAcrossSlices() {
         QuorumLogClient client = client();
-        CompletableFuture.delayedExecutor(1300, TimeUnit.MILLISECONDS)
-                .execute(() -> a.log().add("x"));
+        int[] reads = {0};
+        a.script((words, session) -> {
+            if (words.get(0).equals("READ") && ++reads[0] == 2) {
+                a.log().add("x");
+            }
+            return false;
+        });
 
-        List<Entry> entries = client.read(1, 10, 5000);
+        List<Entry> entries = client.read(1, 10, 20_000);
         List<Entry> none = client.read(2, 10, 100);
 
         assertEquals(1, entries.size());

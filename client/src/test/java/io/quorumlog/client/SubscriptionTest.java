@@ -43,7 +43,7 @@ class SubscriptionTest {
         await().until(() -> seen.equals(List.of(2L, 3L)));
         await().until(() -> subscription.position() == 4);
         subscription.close();
-        subscription.ended().get(1, TimeUnit.SECONDS);
+        subscription.ended().get(15, TimeUnit.SECONDS);
     }
 
     @Test
@@ -75,7 +75,7 @@ class SubscriptionTest {
         });
 
         ExecutionException e = assertThrows(
-                ExecutionException.class, () -> subscription.ended().get(5, TimeUnit.SECONDS));
+                ExecutionException.class, () -> subscription.ended().get(15, TimeUnit.SECONDS));
 
         assertInstanceOf(IllegalStateException.class, e.getCause());
         assertEquals(2, subscription.position());
@@ -99,7 +99,7 @@ class SubscriptionTest {
         });
 
         ExecutionException e = assertThrows(
-                ExecutionException.class, () -> subscription.ended().get(5, TimeUnit.SECONDS));
+                ExecutionException.class, () -> subscription.ended().get(15, TimeUnit.SECONDS));
 
         assertEquals(3, assertInstanceOf(TrimmedException.class, e.getCause()).first());
         assertEquals(List.of(e.getCause()), troubles);

@@ -409,8 +409,8 @@ class PeerLinksTest {
 
     @Test
     void idleLinkStaysUpByKeepAlives() throws IOException {
-        final TestNode second = acceptor();
-        final TestNode first = closed(new TestNode(1, second.asPeer()));
+        final TestNode second = closed(TestNode.impatient(2, TestNode.nobody(1)));
+        final TestNode first = closed(TestNode.impatient(1, second.asPeer()));
         first.awaitEvents("up 2");
         final long silenceMs = TimeUnit.NANOSECONDS.toMillis(3 * TestNode.ELECTION_TIMEOUT_NS);
 
@@ -446,8 +446,8 @@ class PeerLinksTest {
 
     @Test
     void silentPeerIsGivenUpByBothSides() throws IOException {
-        final TestNode second = acceptor();
-        final TestNode first = closed(new TestNode(1, second.asPeer()));
+        final TestNode second = closed(TestNode.impatient(2, TestNode.nobody(1)));
+        final TestNode first = closed(TestNode.impatient(1, second.asPeer()));
         first.awaitEvents("up 2");
         second.awaitEvents("up 1");
 

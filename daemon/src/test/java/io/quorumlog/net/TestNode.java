@@ -33,7 +33,9 @@ import org.agrona.concurrent.SystemNanoClock;
 /** A loop with real sockets on 127.0.0.1, on a thread of its own, over a {@link FakeReplica}. */
 public final class TestNode implements AutoCloseable {
     static final int MAX_ENTRY_BYTES = 1 << 20;
+    /** The election timeout of an {@link #impatient} node. */
     static final long ELECTION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     public static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /**
@@ -41,6 +43,9 @@ public final class TestNode implements AutoCloseable {
      * sets it back.
      */
     static TlsSettings tls = TlsSettings.NONE;
+
+    /** Longer than {@link #PATIENCE}, so that a stall never makes a node drop a peer as silent. */
+    private static final long LONG_ELECTION_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long RUNNING = Long.MIN_VALUE;
 
@@ -69,6 +74,16 @@ public final class TestNode implements AutoCloseable {
 
     TestNode(final int id, final int peerPort, final NanoClock clock, final NetSettings.Peer... peers)
             throws IOException {
+        this(id, peerPort, clock, LONG_ELECTION_TIMEOUT_NS, peers);
+    }
+
+    private TestNode(
+            final int id,
+            final int peerPort,
+            final NanoClock clock,
+            final long electionTimeoutNs,
+            final NetSettings.Peer[] peers)
+            throws IOException {
         this.id = id;
         this.clock = clock;
         final InetAddress address = InetAddress.getByName("127.0.0.1");
@@ -85,7 +100,7 @@ public final class TestNode implements AutoCloseable {
                         byId::get,
                         address,
                         true,
-                        ELECTION_TIMEOUT_NS,
+                        electionTimeoutNs,
                         MAX_ENTRY_BYTES,
                         true,
                         false,
@@ -96,6 +111,11 @@ public final class TestNode implements AutoCloseable {
         loop.start(replica, replica);
         thread = new Thread(this::run, "loop-" + id);
         thread.start();
+    }
+
+    /** Starts a node that drops a silent peer after a second, for tests of that timeout. */
+    static TestNode impatient(final int id, final NetSettings.Peer... peers) throws IOException {
+        return new TestNode(id, 0, SystemNanoClock.INSTANCE, ELECTION_TIMEOUT_NS, peers);
     }
 
     private void run() {

@@ -11,6 +11,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import io.quorumlog.client.AccessException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TooBigException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,21 +24,30 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 /** Uses the extension as a program's tests do. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class QuorumLogClusterIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** An unplanned election would make an append uncertain. */
     @RegisterExtension
-    static final QuorumLogCluster cluster = QuorumLogCluster.ofThree().setting("max-entry-bytes", 1_000);
+    static final QuorumLogCluster cluster =
+            QuorumLogCluster.ofThree().setting("max-entry-bytes", 1_000).setting("election-timeout-ms", 3_000);
 
     private static long index;
+
+    /** The default timeout may be too short for an election, or for the start of a node. */
+    private static QuorumLogClient patientClient(final String servers) {
+        return QuorumLogClient.builder().servers(servers).timeout(PATIENCE).build();
+    }
 
     @Test
     @Order(1)
     void entryOutlivesTheLeader() {
-        try (QuorumLogClient log = cluster.connect()) {
+        try (QuorumLogClient log = patientClient(cluster.servers())) {
             index = log.append("order 17".getBytes(UTF_8));
 
             final int killed = cluster.killLeader();
 
             assertArrayEquals(
-                    "order 17".getBytes(UTF_8), log.read(index, 1).get(0).payload());
+                    "order 17".getBytes(UTF_8), log.read(index, 1, PATIENCE).get(0).payload());
             assertNotEquals(killed, cluster.leader());
         }
     }
@@ -45,12 +55,12 @@ final class QuorumLogClusterIT {
     @Test
     @Order(2)
     void allRunAgainInTheNextTestAndTheLogGoesOn() {
-        try (QuorumLogClient log = cluster.connect()) {
+        try (QuorumLogClient log = patientClient(cluster.servers())) {
             assertEquals(index, log.last());
             assertEquals(3, log.members().size());
         }
         for (final String server : cluster.servers().split(",")) {
-            try (QuorumLogClient one = QuorumLogClient.connect(server)) {
+            try (QuorumLogClient one = patientClient(server)) {
                 assertEquals(index, one.last(), server);
             }
         }

@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -71,7 +72,10 @@ final class ConsolePageIT {
         chromium = Chromium.start();
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MS);
         clone = DemoClone.start(3);
-        client = QuorumLogClient.connect(clone.servers());
+        client = QuorumLogClient.builder()
+                .servers(clone.servers())
+                .timeout(ProcessCluster.PATIENCE)
+                .build();
         client.append(bytes("{\"order\":90071992547409931234,\"items\":[1,2]}"));
     }
 
@@ -131,8 +135,8 @@ final class ConsolePageIT {
         assertThat(newest.locator(".yes")).hasCount(3);
         assertThat(message).hasValue("");
         assertEquals("hello", text(client.read(client.last(), 1).get(0).payload()));
-        assertTrue(
-                page.title().matches("Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog"), page.title());
+        assertThat(page)
+                .hasTitle(Pattern.compile("^Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog$"));
         picture("desktop.png");
     }
 

@@ -74,6 +74,8 @@ final class DemoClone implements AutoCloseable {
                 .redirectInput(Path.of("/dev/null").toFile());
         Version.setJava(builder.environment());
         builder.environment().put("JAVA_OPTS", Version.QUICK_COMPILER);
+        // The browser competes with the nodes for the processor, and an unplanned election would change the page.
+        builder.environment().put("QUORUMLOG_ELECTION_TIMEOUT_MS", "3000");
         builder.environment().put("CLIENT_PORT", Integer.toString(clientPort));
         builder.environment().put("PEER_PORT", Integer.toString(peerPort));
         return builder.start();

@@ -32,7 +32,8 @@ final class LanguagesIT {
     @BeforeAll
     static void startCluster() throws IOException {
         CLUSTER.open();
-        CLUSTER.startAll();
+        // An unplanned election would fail the append with which each program begins.
+        CLUSTER.setting("election-timeout-ms", 5_000).startAll();
     }
 
     @AfterAll

@@ -21,9 +21,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LeaderChangeIT {
     private static final int MANY = 300;
 
-    /** Each case restarts the node that it kills, and has payloads of its own. */
+    /**
+     * Each case restarts the node that it kills, and has payloads of its own. A transfer fails after one election
+     * timeout, while a killed leader is replaced without waiting for one.
+     */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(
+            3, nodes -> nodes.setting("election-timeout-ms", 3_000).startAll());
 
     private ProcessCluster cluster;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.opentest4j.TestAbortedException;
 
@@ -75,10 +76,10 @@ final class FaultInjector {
         skipped.put(fault, why);
     }
 
-    /** Faults until a time. @throws AssertionError if a node does what it must not, whatever is done to it */
-    void run(final long untilNs) {
+    /** Faults until it is enough. @throws AssertionError if a node does what it must not, whatever is done to it */
+    void run(final BooleanSupplier isEnough) {
         long nextNs = System.nanoTime();
-        while (System.nanoTime() < untilNs && !isOver()) {
+        while (!isEnough.getAsBoolean() && !isOver()) {
             endDue();
             members.look();
             if (System.nanoTime() >= nextNs && !possible.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.quorumlog.torment;
 
 import io.quorumlog.torment.Operation.Kind;
+import io.quorumlog.torment.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,6 +65,12 @@ final class History {
 
     int size() {
         return size.get();
+    }
+
+    long acknowledgedAppends() {
+        return operations.stream()
+                .filter(operation -> operation.kind() == Kind.APPEND && operation.outcome() == Outcome.ANSWERED)
+                .count();
     }
 
     /** All operations, in the order in which they were asked. */

@@ -12,13 +12,14 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class TormentIT {
     private static final long SEED = Long.getLong("torment.seed", 1);
-    private static final int MIN_FAULTS = 3;
-    private static final int MIN_ACKNOWLEDGED_APPENDS = 200;
+    static final int MIN_FAULTS = 3;
+    static final int MIN_ACKNOWLEDGED_APPENDS = 200;
 
     @Test
     void threeNodesKeepEveryPromiseWhateverBecomesOfTheirProcesses() throws IOException {
         final TormentPlan plan = TormentPlan.ofAllFaults(SEED, 3);
         try (TormentRun run = new TormentRun(plan, Duration.ofSeconds(15), EnumSet.of(Fault.Need.NOTHING))) {
+            run.extendUntil(MIN_FAULTS, MIN_ACKNOWLEDGED_APPENDS);
             final TormentReport report = run.run();
 
             System.out.println(report.summary());

@@ -18,13 +18,14 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("faults")
 final class TormentOfBadDisksIT {
-    /** Where all wait for a core; else it takes a sixth of that. */
-    private static final Duration LONGEST = Duration.ofSeconds(90);
+    /** Where all wait for a core; else it takes a tenth of that. */
+    private static final Duration LONGEST = Duration.ofSeconds(180);
 
     /** Of many short faults. */
     private static final long SEED = Long.getLong("torment.seed", 42);
 
     private static final int ATTEMPTS = 4;
+    private static final int APPENDS_TO_LOSE = 50;
 
     @Test
     void threeNodesKeepEveryPromiseWhateverBecomesOfTheirDisksAndClocks() throws IOException {
@@ -50,6 +51,7 @@ final class TormentOfBadDisksIT {
         for (int attempt = 0; attempt < ATTEMPTS && !isSeen; attempt++) {
             final TormentPlan plan = TormentPlan.ofPowerLossInPageCache(SEED + attempt, 3);
             try (TormentRun run = new TormentRun(plan, Duration.ofSeconds(5), EnumSet.allOf(Fault.Need.class))) {
+                run.beginAfter(APPENDS_TO_LOSE);
                 final TormentReport report = run.run();
 
                 System.out.println(report.summary());

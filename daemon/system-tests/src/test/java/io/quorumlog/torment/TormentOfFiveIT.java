@@ -15,6 +15,7 @@ final class TormentOfFiveIT {
     void fiveNodesKeepEveryPromiseWhateverBecomesOfThem() throws IOException {
         final TormentPlan plan = TormentPlan.ofAllFaults(SEED, 5);
         try (TormentRun run = new TormentRun(plan, Duration.ofSeconds(20), EnumSet.allOf(Fault.Need.class))) {
+            run.extendUntil(TormentIT.MIN_FAULTS, TormentIT.MIN_ACKNOWLEDGED_APPENDS);
             final TormentReport report = run.run();
 
             System.out.println(report.summary());

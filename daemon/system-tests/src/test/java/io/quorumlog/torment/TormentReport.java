@@ -22,6 +22,7 @@ final class TormentReport {
     private final TormentPlan plan;
     private final long tormentMs;
     private final List<Operation> operations;
+    private final long acknowledgedAppends;
     private final List<String> events;
     private final Map<Fault, Integer> faults;
     private final Map<Fault, Integer> ended;
@@ -43,6 +44,7 @@ final class TormentReport {
         this.plan = plan;
         this.tormentMs = tormentMs;
         operations = history.operations();
+        acknowledgedAppends = history.acknowledgedAppends();
         events = history.events();
         faults = injector.counts();
         ended = injector.ended();
@@ -62,9 +64,7 @@ final class TormentReport {
     }
 
     long acknowledgedAppends() {
-        return operations.stream()
-                .filter(operation -> operation.kind() == Kind.APPEND && operation.outcome() == Outcome.ANSWERED)
-                .count();
+        return acknowledgedAppends;
     }
 
     /** How often each fault was made. */

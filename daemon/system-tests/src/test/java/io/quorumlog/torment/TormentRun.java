@@ -39,11 +39,14 @@ final class TormentRun implements AutoCloseable {
     private int entries;
     private long tormentMs;
     private long healingMs;
+    private int appendsBeforeFaults;
+    private int minFaults;
+    private int minAppends;
 
     /**
      * Sets the stage.
      *
-     * @param length of the torment, at most
+     * @param length of the torment, at most, unless it is {@linkplain #extendUntil extended}
      * @param means which needs of faults may be met, where the machine permits it
      */
     TormentRun(final TormentPlan plan, final Duration length, final Set<Fault.Need> means) {
@@ -112,6 +115,17 @@ final class TormentRun implements AutoCloseable {
         return cluster;
     }
 
+    /** Delays the first fault until this many appends are acknowledged. */
+    void beginAfter(final int appends) {
+        appendsBeforeFaults = appends;
+    }
+
+    /** Extends the run, within a bound, until it has this many faults and acknowledged appends. */
+    void extendUntil(final int faults, final int appends) {
+        minFaults = faults;
+        minAppends = appends;
+    }
+
     /** Does it all. Whatever is wrong with the cluster is in the report, and not thrown. */
     TormentReport run() {
         injector = new FaultInjector(plan, cluster, history, excluded);
@@ -130,8 +144,12 @@ final class TormentRun implements AutoCloseable {
     private void torment() {
         final Clients clients = new Clients(plan, cluster, history);
         try (clients) {
+            if (appendsBeforeFaults > 0) {
+                ProcessCluster.untilTrue(
+                        "the first appends", () -> history.acknowledgedAppends() >= appendsBeforeFaults);
+            }
             final long beganNs = System.nanoTime();
-            injector.run(beganNs + length.toNanos());
+            injector.run(() -> isEnough(System.nanoTime() - beganNs));
             tormentMs = (System.nanoTime() - beganNs) / 1_000_000;
             injector.heal();
             final long healedNs = System.nanoTime();
@@ -141,6 +159,14 @@ final class TormentRun implements AutoCloseable {
         for (final Throwable failure : clients.failures()) {
             violations.add(new Violation("Clients", "a client ended: " + failure, List.of()));
         }
+    }
+
+    private boolean isEnough(final long elapsedNs) {
+        if (elapsedNs < length.toNanos()) {
+            return false;
+        }
+        return elapsedNs >= length.plus(ProcessCluster.PATIENCE).toNanos()
+                || (injector.countsSoFar() >= minFaults && history.acknowledgedAppends() >= minAppends);
     }
 
     /** Each node's log, up to an entry that was asked for when everybody else had ended. */

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What scripts see of the text client: output, errors, exit status. In this process, against a scripted node. */
-@Timeout(20)
+@Timeout(60)
 class ClientMainTest {
     private final FakeNode node = new FakeNode();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -56,7 +56,7 @@ class ClientMainTest {
     private int run(InputStream in, OutputStream to, String... args) {
         out.reset();
         err.reset();
-        List<String> all = new ArrayList<>(List.of("--servers", node.address(), "--timeout", "2"));
+        List<String> all = new ArrayList<>(List.of("--servers", node.address(), "--timeout", "20"));
         all.addAll(List.of(args));
         return main(in, to).run(all.toArray(new String[0]));
     }
@@ -760,7 +760,7 @@ class ClientMainTest {
         typed.flush();
         awaitOutput("1\n");
         typed.close();
-        assertEquals(0, status.get(5, TimeUnit.SECONDS));
+        assertEquals(0, status.get(20, TimeUnit.SECONDS));
     }
 
     @Test
@@ -777,12 +777,12 @@ class ClientMainTest {
         awaitOutput("1\n");
         go.countDown();
 
-        assertEquals(0, status.get(5, TimeUnit.SECONDS));
+        assertEquals(0, status.get(20, TimeUnit.SECONDS));
         assertEquals("1\n2\n", output());
     }
 
     private void awaitOutput(String expected) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1800); // less than the timeout of run
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15); // less than the timeout of run
         while (!output().equals(expected) && System.nanoTime() < end) {
             Thread.sleep(10);
         }

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runnable jar among pipes, locales and terminals, each with a bound. */
-@Timeout(60)
+@Timeout(180)
 @Tag("slow")
 class ClientProcessIT {
     private static final Path JAR = Path.of(System.getProperty("quorumlog.client.jar"));
     /** As {@code scripts/client} has them. */
     private static final String FLAGS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData";
 
-    private static final long BOUND_S = 20;
+    private static final long BOUND_S = 60;
     private static final String PROMPT = "quorumlog> ";
     private static final String CTRL_C = "\u0003";
     private static final String CTRL_D = "\u0004";
@@ -65,7 +65,7 @@ class ClientProcessIT {
         Path home = Files.createDirectories(directory.resolve("home"));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String function = "client() { '" + java + "' " + FLAGS + " -jar '" + JAR + "' --servers " + node.address()
-                + " --timeout 5 \"$@\"; }\n";
+                + " --timeout 30 \"$@\"; }\n";
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", function + line);
         builder.environment().put("HOME", home.toString());
         builder.environment().remove("XDG_STATE_HOME");

@@ -31,21 +31,26 @@ class WebConsoleTest {
 
     private final FakeNode node = new FakeNode();
     private final FakeNode second = node.peer().withId(2).follows(node);
-    private final QuorumLogClient client = QuorumLogClient.builder()
-            .servers(node.address())
-            .timeout(Duration.ofMillis(700))
-            .build();
+    private final QuorumLogClient client = client(Duration.ofSeconds(10));
     private final WebConsole console;
 
     WebConsoleTest() throws IOException {
-        console = new WebConsole(
+        console = console(client);
+    }
+
+    private QuorumLogClient client(Duration timeout) {
+        return QuorumLogClient.builder().servers(node.address()).timeout(timeout).build();
+    }
+
+    private WebConsole console(QuorumLogClient through) throws IOException {
+        return new WebConsole(
                 new WebConsole.Settings(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         List.of("console.example"),
                         List.of(node.address()),
                         Access.ANONYMOUS,
                         null),
-                client);
+                through);
     }
 
     @AfterEach
@@ -62,6 +67,14 @@ class WebConsoleTest {
 
     private Browser page() throws IOException {
         return Browser.page(console.port());
+    }
+
+    /** Appends through another console, whose client soon times out. */
+    private Browser.Answer appendImpatiently() throws IOException {
+        try (QuorumLogClient impatient = client(Duration.ofMillis(1500));
+                WebConsole other = console(impatient)) {
+            return Browser.page(other.port()).post("/append", "x");
+        }
     }
 
     // What is served to whom.
@@ -186,15 +199,19 @@ class WebConsoleTest {
         "-NOLEADER none is known, 503",
     })
     void errorSaysWhatHasBecomeOfTheAppend(String reply, int status) throws IOException {
+        boolean timesOut = reply.startsWith("-NOLEADER");
         node.script((words, session) -> {
             boolean isAppend = words.get(0).equals("APPEND");
             if (isAppend) {
+                if (timesOut) {
+                    node.knowsNoLeader(); // A retry that is in flight at the timeout would be uncertain.
+                }
                 session.reply(reply + "\r\n");
             }
             return isAppend;
         });
 
-        Browser.Answer answer = page().post("/append", "x");
+        Browser.Answer answer = timesOut ? appendImpatiently() : page().post("/append", "x");
 
         assertEquals(status, answer.status(), answer.body());
         assertTrue(answer.body().startsWith("{\"text\":\""), answer.body());
@@ -204,7 +221,7 @@ class WebConsoleTest {
     void appendWithoutAnAnswerIsUncertain() throws IOException {
         node.script((words, session) -> words.get(0).equals("APPEND"));
 
-        assertEquals(504, page().post("/append", "x").status());
+        assertEquals(504, appendImpatiently().status());
     }
 
     @Test
