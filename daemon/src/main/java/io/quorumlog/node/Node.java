@@ -21,6 +21,7 @@ import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.store.ReserveMode;
+import io.quorumlog.store.WriteMode;
 import io.quorumlog.store.directory.FirstStart;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.LogDirectory;
@@ -166,7 +167,8 @@ final class Node {
             NativeLibrary.extractTo(config.dataDir());
             final int maxRecordBytes = new PeerLimits(config.maxEntryBytes()).maxRecordBytes();
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
-            try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve);
+            final WriteMode writeMode = config.isMapped() ? WriteMode.MAPPED : WriteMode.DIRECT;
+            try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve, writeMode);
                     Scrubber scrubber = new Scrubber(
                             opened,
                             identity,

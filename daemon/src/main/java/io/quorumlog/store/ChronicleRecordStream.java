@@ -9,23 +9,17 @@ import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.store.os.IoErrors;
 import java.nio.file.Path;
-import net.openhft.chronicle.bytes.SyncMode;
-import net.openhft.chronicle.queue.ExcerptAppender;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
-import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
-import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stores the record stream in Chronicle Queue files, one document per record. Chronicle creates the files and rolls
- * between them. Records are appended to the {@link WriteBuffer}, which is written to the current file before each flush
- * and also serves reads. Older records are immutable and are read through {@link ClosedFiles}; no Chronicle tailer is
+ * Stores the record stream in Chronicle Queue files, one document per record. Records are appended to the
+ * {@link WriteBuffer}, which also serves reads, and the {@link FileAppender} copies them to the current file before
+ * they are acknowledged. Older records are immutable and are read through {@link ClosedFiles}; no Chronicle tailer is
  * used. Appends and reads do not allocate.
  *
- * <p>Confined to the event-loop thread from construction on (Chronicle checks this), except for {@link #write} and
- * {@link #zeroAhead}.
+ * <p>Event-loop thread only, except for {@link #write}, {@link #writtenPosition} and {@link #prepare}.
  */
 public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
     private final Path directory;
@@ -35,10 +29,8 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     private final ClosedFiles closedFiles;
     private final WriteBuffer writeBuffer;
     private final UnsafeBuffer buffer;
-    private final SingleChronicleQueue queue;
-    private final ExcerptAppender appender;
+    private final FileAppender appender;
     private int currentFile;
-    private long lastDocument; // offset of the current file's last document
     private long lastSeq;
     private volatile long lastHardState = NONE;
 
@@ -53,6 +45,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             final LogSpace space,
             final FlushMarker flushMarker,
             final DirectoryWatch watch,
+            final WriteMode mode,
             final int currentFile,
             final long end) {
         this.directory = directory;
@@ -61,27 +54,13 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         this.watch = watch;
         this.currentFile = currentFile;
         closedFiles = new ClosedFiles(directory);
-        writeBuffer = new WriteBuffer(directory);
+        writeBuffer = new WriteBuffer();
         buffer = writeBuffer.buffer();
-        SingleChronicleQueue opened = null;
+        FileAppender opened = null;
         try {
-            opened = SingleChronicleQueueBuilder.binary(directory)
-                    .rollCycle(FileCycle.INSTANCE)
-                    .blockSize(StoreLayout.BLOCK_BYTES)
-                    .syncMode(SyncMode.NONE)
-                    .timeoutMS(1000)
-                    .timeProvider(() -> (long) this.currentFile * FileCycle.CYCLE_MILLIS)
-                    // Never refresh the listing automatically: see below.
-                    .forceDirectoryListingRefreshIntervalMs(Long.MAX_VALUE)
-                    .build();
-            queue = opened;
-            if (end > 0) {
-                // The appender must see only the newest file. Otherwise it would open older files to check for end
-                // marks, trust their content, and extend them.
-                queue.tableStorePut("listing.lowestCycle", currentFile);
-            }
-            appender = queue.createAppender();
-            beginFile(end, 0);
+            opened = new FileAppender(directory, writeBuffer, mode, currentFile, end);
+            appender = opened;
+            onFileBegun(0);
         } catch (final Throwable t) {
             CloseHelper.quietCloseAll(opened, writeBuffer);
             throw t instanceof StorageException
@@ -93,24 +72,9 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         }
     }
 
-    /** Makes Chronicle start using the current file. */
-    private void beginFile(final long usedEnd, final long oldEnd) {
-        final DocumentContext document = appender.writingDocument();
-        final long documentOffset;
-        try {
-            documentOffset = document.wire().bytes().writePosition() - StoreFormat.DOCUMENT_HEADER_LENGTH;
-        } finally {
-            document.rollbackOnClose();
-            document.close();
-        }
-        if (documentOffset != (usedEnd == 0 ? StoreFormat.FIRST_DOCUMENT : usedEnd)) {
-            throw new StorageException(fileName(currentFile) + ": Chronicle Queue would append at offset "
-                    + documentOffset + ", but the records end at " + usedEnd);
-        }
+    private void onFileBegun(final long oldEnd) {
         watch.watch(currentFile);
-        writeBuffer.begin(currentFile, usedEnd);
-        lastDocument = StoreFormat.FIRST_DOCUMENT;
-        space.onFileBegun(currentFile, documentOffset, oldEnd);
+        space.onFileBegun(currentFile, writeBuffer.end(), oldEnd);
     }
 
     @Override
@@ -139,7 +103,6 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         if (payloadLength > 0) {
             buffer.putBytes(offset + headerLength, payload, payloadOffset, payloadLength);
         }
-        lastDocument = document;
         lastSeq++;
         writeBuffer.appended(newEnd);
         space.publishEnd(newEnd);
@@ -147,12 +110,17 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     }
 
     /**
-     * Writes all records appended before this call to the page cache, where they survive a process crash. Any thread.
+     * Stores all records appended before this call in the page cache, where they survive a process crash. Any thread.
      *
      * @return the number of bytes written
      */
     public long write() {
-        return writeBuffer.write();
+        return appender.store();
+    }
+
+    /** The position up to which records are in the files. Any thread. */
+    public long writtenPosition() {
+        return appender.storedPosition();
     }
 
     /** Creates the limiter with which the flush thread keeps only the newest records in the page cache. */
@@ -160,14 +128,14 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         return new PageCacheLimiter(directory, currentFile, PageCacheLimiter.KEPT_BYTES);
     }
 
-    /** Writes zeros ahead of the log to make later flushes cheaper ({@link ZeroedSpace}). Flush thread only. */
-    public void zeroAhead(final long flushedBytes) {
-        writeBuffer.zeroAhead(flushedBytes, space);
+    /** See {@link WritePath#prepare}. Any thread but the event loop. */
+    public void prepare(final long writtenBytes, final boolean isFlushAwaited) {
+        appender.prepare(writtenBytes, isFlushAwaited, space);
     }
 
-    /** End offset of the zeros ahead of the log, for tests. */
-    long zeroedEnd() {
-        return writeBuffer.zeroedEnd();
+    /** End offset of the prepared space, for tests. */
+    long preparedEnd() {
+        return appender.preparedEnd();
     }
 
     @Override
@@ -229,34 +197,10 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         // The next file already exists if the caller checked isNextFileReady(). A new leader's first entry cannot wait
         // for that.
         space.requireNext();
-        final long oldEnd = endFile();
-        watch.check(); // The closed file may hold entries that are not acknowledged yet.
+        final long oldEnd = appender.roll(watch);
         closedFiles.forget(currentFile);
         currentFile++;
-        try {
-            beginFile(0, oldEnd);
-        } catch (final StorageException e) {
-            throw e;
-        } catch (final Throwable t) {
-            throw new StorageException(
-                    fileName(currentFile) + ": cannot be initialized: " + IoErrors.ofRootCause(t), t);
-        }
-    }
-
-    /**
-     * Writes the end mark as Chronicle would. Chronicle looks for the mark after the last document and finds it
-     * immediately.
-     *
-     * @return the file's new end offset
-     */
-    private long endFile() {
-        final int mark = (int) writeBuffer.end();
-        buffer.putInt(mark, StoreFormat.END_OF_FILE, LITTLE_ENDIAN);
-        buffer.putInt(mark + Integer.BYTES, StoreFormat.END_OF_FILE_NAME, LITTLE_ENDIAN);
-        writeBuffer.appended(mark + StoreFormat.END_MARK_LENGTH);
-        writeBuffer.write();
-        writeBuffer.writeWritePosition(lastDocument);
-        return writeBuffer.end();
+        onFileBegun(oldEnd);
     }
 
     @Override
@@ -358,9 +302,9 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
     @Override
     public void close() {
         try {
-            writeBuffer.write();
+            appender.store();
         } finally {
-            CloseHelper.quietCloseAll(appender, queue, closedFiles, watch, writeBuffer, flushMarker);
+            CloseHelper.quietCloseAll(appender, closedFiles, watch, writeBuffer, flushMarker, space::abandonDeletion);
         }
     }
 }

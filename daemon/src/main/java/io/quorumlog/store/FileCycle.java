@@ -14,7 +14,7 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  * through the clock that it gives Chronicle. Chronicle derives file names only from dates, so cycle N is named after
  * second N of the Unix epoch. The {@code R} distinguishes this pattern from Chronicle's built-in patterns.
  *
- * <p>This class is public for applications that read a copy of the files with Chronicle Queue, which cannot infer the
+ * <p>This class is public for applications that read the files with Chronicle Queue, which cannot infer the
  * roll cycle. See {@code docs/develop/chronicle-queue.md}.
  */
 public final class FileCycle implements RollCycle {
@@ -26,7 +26,7 @@ public final class FileCycle implements RollCycle {
 
     public static final String SUFFIX = ".cq4";
 
-    /** Suffix of files that remain only after an interrupted operation. */
+    /** Suffix of files that Chronicle or version 0.2 left after an interrupted operation. */
     public static final String DISCARDED = ".discard";
 
     static final int CYCLE_MILLIS = 1000;
@@ -52,11 +52,6 @@ public final class FileCycle implements RollCycle {
     /** The name under which Chronicle looks for a preallocated file. */
     static String preparedName(final int file) {
         return NAME.format(Instant.ofEpochSecond(file)) + ".precreated";
-    }
-
-    /** The name of a file that is being deleted. Chronicle ignores such files, and startup deletes them. */
-    static String discardedName(final int file) {
-        return fileName(file) + DISCARDED;
     }
 
     /**

@@ -7,6 +7,11 @@ public interface Force {
     /** Syncs a file's content. */
     void forceFile(int file);
 
+    /** Syncs a file's records before {@code end}. Earlier records must not have changed since they were synced. */
+    default void forceRecords(final int file, final long end) {
+        forceFile(file);
+    }
+
     /** Syncs the directory's entries. */
     void forceDirectory();
 

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>The flush thread reserves space in steps ({@link StoreLayout}), prepares the next file under the name that
  * Chronicle looks for when it rolls, truncates closed files that are much longer than their content, and deletes
- * obsolete files ({@link OldFiles}).
+ * obsolete files ({@link OldFiles}). It truncates only unused space, which no tailer reads
+ * ({@link StoreFormat#minimumLength}).
  *
  * <p>The event loop publishes the log's end and reads how far it may write. While too little is reserved
  * ({@link #isAhead}), the log accepts no entries and the member does not campaign, so that a new leader's first entry
@@ -260,14 +261,14 @@ public final class LogSpace {
     }
 
     private void allocateFirst(final int file, final boolean prepared, final long usedEnd) {
-        files.allocate("metadata.cq4t", 0, TABLE_FILE_BYTES);
+        files.allocate(StoreLayout.TABLE_NAME, 0, TABLE_FILE_BYTES);
         end.set(usedEnd);
         if (prepared) {
             reserved(file, prepare(file), 0);
         } else {
             final long most = Math.max(StoreLayout.FILE_BYTES, usedEnd + aheadBytes);
             final long reservedEnd = FileSpace.roundUp(Math.min(most, usedEnd + stepBytes()));
-            files.allocate(FileCycle.fileName(file), usedEnd, reservedEnd);
+            files.allocate(FileCycle.fileName(file), StoreFormat.minimumLength(usedEnd), reservedEnd);
             reserved(file, reservedEnd, 0);
         }
     }
@@ -305,10 +306,23 @@ public final class LogSpace {
     public boolean deleteSome(final long flushedBytes) {
         final long most = 1 + 2 * flushedBytes / OldFiles.STEP_BYTES;
         int steps = 0;
-        while (steps < most && oldFiles.deleteSome()) {
+        while (steps < most && deleteStep()) {
             steps++;
         }
         return steps > 0;
+    }
+
+    private boolean deleteStep() {
+        if (!oldFiles.isDeletionDue()) {
+            return false;
+        }
+        cutClosedFiles(); // so that the end of the file, which stays readable, holds its last records
+        return oldFiles.deleteSome();
+    }
+
+    /** See {@link OldFiles#abandon}. */
+    void abandonDeletion() {
+        oldFiles.abandon();
     }
 
     /** Nanoseconds until work is due that the event loop does not trigger. Flush thread only. */
@@ -322,7 +336,7 @@ public final class LogSpace {
             try {
                 return reserveWhatIsDue();
             } catch (final NoSpaceException e) {
-                if (!oldFiles.deleteSome() && !reserve.release()) {
+                if (!deleteStep() && !reserve.release()) {
                     throw e;
                 }
             }
@@ -342,7 +356,7 @@ public final class LogSpace {
     /** Releases unused reserved space. Called during a clean shutdown, after Chronicle has been closed. */
     public void releaseUnused() {
         cutClosedFiles();
-        files.trim(FileCycle.fileName(reservation.file), FileSpace.roundUp(end.get()));
+        files.trim(FileCycle.fileName(reservation.file), StoreFormat.minimumLength(end.get()));
         files.delete(FileCycle.preparedName(reservation.file + 1));
     }
 
@@ -412,7 +426,7 @@ public final class LogSpace {
     private boolean cutClosedFiles() {
         boolean worked = false;
         for (ClosedFile closed = closedFiles.poll(); closed != null; closed = closedFiles.poll()) {
-            if (closed.file >= oldFiles.oldest()) { // otherwise the file is being deleted
+            if (oldFiles.isLinked(closed.file)) {
                 files.trim(FileCycle.fileName(closed.file), closed.bytes);
             }
             worked = true;

@@ -1,24 +1,25 @@
 package io.quorumlog.store;
 
-import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.UnlinkedFile;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import org.agrona.CloseHelper;
 
 /**
  * Tracks the sizes of closed files and deletes the oldest ones. The event loop decides which files to delete. The flush
  * thread deletes them between flushes, one step at a time.
  *
- * <p>Freeing a whole file at once would delay the next flush, so a file is truncated in steps before it is deleted.
- * Startup must not mistake the remainder for a damaged part of the log. The file is therefore first renamed, durably,
- * to a name that tells {@code LogDirectory} to delete it.
+ * <p>Freeing a whole file at once would delay the next flush, and would not happen at all while a reader in another
+ * process has the file mapped. A file is therefore unlinked first, durably, so that startup never finds it with holes.
+ * Then its space is freed in steps ({@link UnlinkedFile}).
  */
 public final class OldFiles {
     /** Bytes freed per step. */
     public static final long STEP_BYTES = 8L * StoreLayout.MIB;
 
-    private static final long NOT_RENAMED = -1;
+    /** The end of a deleted file stays readable, so that a tailer that is almost up to date reaches the next file. */
+    static final long READABLE_BYTES = StoreLayout.MIB;
 
-    private final FileSpace files;
     private final Path directory;
     private final Runnable onDeleted;
     private final ArrayDeque<Long> sizes; // event loop only: sizes of the retained files, oldest first
@@ -27,7 +28,7 @@ public final class OldFiles {
     private volatile int deleteBefore;
 
     private volatile int next; // the next file to delete, set by the flush thread
-    private long left = NOT_RENAMED; // flush thread only: that file's remaining size
+    private UnlinkedFile unlinked; // guarded by this: that file, once it is unlinked
 
     /**
      * @param onDeleted measures the free space again
@@ -35,7 +36,6 @@ public final class OldFiles {
      * @param sizes sizes of the closed files, oldest first
      */
     OldFiles(final Path directory, final Runnable onDeleted, final int oldest, final long... sizes) {
-        files = new FileSpace(directory);
         this.directory = directory;
         this.onDeleted = onDeleted;
         oldestSized = oldest;
@@ -73,6 +73,11 @@ public final class OldFiles {
         return deleteBefore;
     }
 
+    /** Whether a file still has its name. Flush thread only. */
+    synchronized boolean isLinked(final int file) {
+        return file > next || file == next && unlinked == null;
+    }
+
     /** Whether there is a file to delete. Any thread. */
     boolean isDeletionDue() {
         return next < deleteBefore;
@@ -83,23 +88,24 @@ public final class OldFiles {
      *
      * @return false if there was nothing to do
      */
-    boolean deleteSome() {
+    synchronized boolean deleteSome() {
         if (!isDeletionDue()) {
             return false;
         }
-        final String name = FileCycle.discardedName(next);
-        if (left == NOT_RENAMED) {
-            left = files.rename(FileCycle.fileName(next), name);
+        if (unlinked == null) {
+            unlinked = UnlinkedFile.unlink(directory.resolve(FileCycle.fileName(next)), READABLE_BYTES);
             FileForce.forceDirectory(directory);
-        } else if (left > STEP_BYTES) {
-            left -= STEP_BYTES;
-            files.trim(name, left);
-        } else {
-            files.delete(name);
-            left = NOT_RENAMED;
+        } else if (!unlinked.free(STEP_BYTES)) {
+            abandon();
             onDeleted.run(); // before other threads can see that the deletion has finished
             next++;
         }
         return true;
+    }
+
+    /** Closes the file that is being deleted, which frees the rest of it. */
+    synchronized void abandon() {
+        CloseHelper.close(unlinked);
+        unlinked = null;
     }
 }

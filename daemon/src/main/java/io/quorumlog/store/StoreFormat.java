@@ -1,6 +1,7 @@
 package io.quorumlog.store;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.store.os.FileSpace;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
@@ -43,7 +44,8 @@ public final class StoreFormat {
 
     private static final int ALIGNMENT_MASK = 3;
 
-    // The non-zero parts of a store that holds one record. A test compares them with what Chronicle writes.
+    // The non-zero parts of a store that holds one record. A test compares them with what Chronicle writes. Recovery
+    // needs them, because Chronicle cannot repair a header: initializing one overwrites the first record.
     private static final String STORE_HEADER = "c1000040b906686561646572b60853435153746f726582aa000000cd77726974"
             + "65506f736974696f6e8e01000000008d02000000000000000200000000000000"
             + "10810000000000000000000020020100c8696e646578696e67b60c5343515349"
@@ -68,6 +70,14 @@ public final class StoreFormat {
     /** Rounds an offset up to a document boundary. */
     public static long align(final long offset) {
         return offset + ALIGNMENT_MASK & ~(long) ALIGNMENT_MASK;
+    }
+
+    /**
+     * The shortest length that a file whose records end at this offset may be given. A tailer polls the bytes after the
+     * last record, and would get SIGBUS if they were beyond the end of the file.
+     */
+    public static long minimumLength(final long end) {
+        return FileSpace.roundUp(end + END_MARK_LENGTH);
     }
 
     /**

@@ -13,6 +13,9 @@ public final class StoreLayout {
     /** The file that a node locks while it uses the directory. */
     public static final String LOCK_NAME = "LOCK";
 
+    /** The file in which Chronicle keeps its locks and its list of files. */
+    public static final String TABLE_NAME = "metadata.cq4t";
+
     public static final int MIB = 1024 * 1024;
 
     /** Largest record that can be stored. */

@@ -3,9 +3,9 @@
  * package holds the record stream, its buffers and disk space management. {@code directory} opens, repairs and flushes
  * a data directory, and {@code os} wraps system calls.
  *
- * <p>Start reading at {@link io.quorumlog.store.directory.LogDirectory#open}. Chronicle creates, maps and rolls the
- * files, and can read them (a test verifies this). The store does the rest: locking, preallocation, batched writes,
- * flushing, reading old files, verification and truncation. Chronicle opens only the newest file, and only after its
+ * <p>Start reading at {@link io.quorumlog.store.directory.LogDirectory#open}. Chronicle creates, maps, appends to and
+ * rolls the files. The store does the rest: locking, preallocation, flushing, reading, verification and
+ * truncation. Chronicle opens only the newest file, and only after its
  * store header has been rewritten. After a crash or a disk fault, therefore, only records with a valid checksum are
  * trusted.
  */

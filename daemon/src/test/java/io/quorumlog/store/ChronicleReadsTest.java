@@ -13,13 +13,21 @@ import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files are Chronicle Queue's: its own tailer reads all records, one after another and by index. */
+@ParameterizedClass
+@EnumSource(WriteMode.class)
 class ChronicleReadsTest {
     private static final int ROUNDS = 3;
     private static final int OPENINGS = 2;
     /** More than one entry of Chronicle's index table covers. */
     private static final int RECORDS = FileCycle.INDEX_SPACING * 2 + 100;
+
+    @Parameter
+    WriteMode mode;
 
     @TempDir
     Path directory;
@@ -62,7 +70,7 @@ class ChronicleReadsTest {
         int index = 0;
         for (int round = 0; round < ROUNDS; round++) {
             for (int opening = 0; opening < OPENINGS; opening++) {
-                try (StoreFixture fixture = new StoreFixture(directory).open()) {
+                try (StoreFixture fixture = new StoreFixture(directory).open(mode)) {
                     if (round > 0 && opening == 0) {
                         fixture.stream.roll();
                     }

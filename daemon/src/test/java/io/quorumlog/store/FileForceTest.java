@@ -32,6 +32,7 @@ final class FileForceTest {
                 final long before = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 0; i < FLUSHES; i++) {
                     force.forceFile(1);
+                    force.forceRecords(1, round * FLUSHES + i + 1);
                 }
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
             }

@@ -48,9 +48,13 @@ public final class StoreFixture implements AutoCloseable {
 
     /** Opens the directory where its records, read until the first that is not intact, end. */
     public StoreFixture open() {
+        return open(WriteMode.MAPPED);
+    }
+
+    public StoreFixture open(final WriteMode mode) {
         lock = LogDirectory.lock(directory);
         try {
-            openStream();
+            openStream(mode);
         } catch (final StorageException e) {
             lock.close();
             throw e;
@@ -58,13 +62,14 @@ public final class StoreFixture implements AutoCloseable {
         return this;
     }
 
-    private void openStream() {
+    private void openStream(final WriteMode mode) {
         stream = lock.openAt(
                 0,
                 intactEnd(lock.files()),
                 0,
                 maxRecordBytes,
-                new SpaceReserve(directory, ReserveMode.IGNORE, maxRecordBytes));
+                new SpaceReserve(directory, ReserveMode.IGNORE, maxRecordBytes),
+                mode);
         space = stream.space();
         log = new OpenedLog(lock, null, stream, new DamageRepair(directory, lock.files()));
     }

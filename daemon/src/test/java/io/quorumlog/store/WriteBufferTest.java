@@ -73,15 +73,14 @@ class WriteBufferTest {
     @Test
     void memoryOfWhatIsWrittenIsGivenBackAndOfNothingElse() throws IOException {
         assumeTrue(Files.exists(MEMORY));
-        try (WriteBuffer image = new WriteBuffer(directory)) {
-            Files.createFile(directory.resolve(FileCycle.fileName(1)));
-            image.begin(1, 0);
+        try (WriteBuffer image = new WriteBuffer()) {
+            image.begin(StoreFormat.FIRST_DOCUMENT);
             fill(image, 40);
 
             assertFalse(image.release());
             assertTrue(image.has(StoreFormat.FIRST_RECORD));
             final long fullBytes = residentBytes();
-            image.write();
+            image.stored(image.end());
             assertTrue(image.release());
 
             assertFalse(image.has(StoreFormat.FIRST_RECORD));
@@ -97,15 +96,13 @@ class WriteBufferTest {
     @Test
     void memoryOfAFileIsGivenBackWhenTheNextIsBegun() throws IOException {
         assumeTrue(Files.exists(MEMORY));
-        try (WriteBuffer image = new WriteBuffer(directory)) {
-            Files.createFile(directory.resolve(FileCycle.fileName(1)));
-            Files.createFile(directory.resolve(FileCycle.fileName(2)));
-            image.begin(1, 0);
+        try (WriteBuffer image = new WriteBuffer()) {
+            image.begin(StoreFormat.FIRST_DOCUMENT);
             fill(image, 40);
             final long fullBytes = residentBytes();
-            image.write();
+            image.stored(image.end());
 
-            image.begin(2, 0);
+            image.begin(StoreFormat.FIRST_DOCUMENT);
 
             final long givenBack = fullBytes - residentBytes();
             assertTrue(givenBack > 25L * StoreLayout.MIB, givenBack + " bytes");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ZeroedSpaceTest {
-    private static final int FLUSH = ZeroedSpace.LOADED_FLUSH_BYTES;
+    private static final int FLUSH = ZeroingPolicy.LOADED_FLUSH_BYTES;
     private static final long RESERVED = 16L * StoreLayout.MIB;
     private static final long WRITTEN = StoreFormat.FIRST_DOCUMENT;
     private static final long FIRST_PAGE = FileSpace.roundUp(WRITTEN);
@@ -42,35 +42,35 @@ class ZeroedSpaceTest {
                 zeroed.extend(FLUSH, WRITTEN, RESERVED);
             }
             // From the next page on.
-            assertEquals(FIRST_PAGE + 3L * ZeroedSpace.PORTION_BYTES, zeroed.end());
+            assertEquals(FIRST_PAGE + 3L * ZeroingPolicy.PORTION_BYTES, zeroed.end());
 
-            zeroed.extend(FLUSH, WRITTEN + ZeroedSpace.PORTION_BYTES, RESERVED);
-            assertEquals(FIRST_PAGE + 4L * ZeroedSpace.PORTION_BYTES, zeroed.end());
+            zeroed.extend(FLUSH, WRITTEN + ZeroingPolicy.PORTION_BYTES, RESERVED);
+            assertEquals(FIRST_PAGE + 4L * ZeroingPolicy.PORTION_BYTES, zeroed.end());
 
             // Overtaken.
             zeroed.extend(FLUSH, 9_000_000, RESERVED);
-            assertEquals(FileSpace.roundUp(9_000_000) + ZeroedSpace.PORTION_BYTES, zeroed.end());
+            assertEquals(FileSpace.roundUp(9_000_000) + ZeroingPolicy.PORTION_BYTES, zeroed.end());
         }
     }
 
     @Test
     void nothingIsWrittenBehindWhatIsReserved() throws IOException {
         try (ZeroedSpace zeroed = zeroed(directory)) {
-            zeroed.extend(FLUSH, WRITTEN, FIRST_PAGE + ZeroedSpace.PORTION_BYTES);
-            zeroed.extend(FLUSH, WRITTEN, FIRST_PAGE + 2 * ZeroedSpace.PORTION_BYTES - 1);
+            zeroed.extend(FLUSH, WRITTEN, FIRST_PAGE + ZeroingPolicy.PORTION_BYTES);
+            zeroed.extend(FLUSH, WRITTEN, FIRST_PAGE + 2 * ZeroingPolicy.PORTION_BYTES - 1);
 
-            assertEquals(FIRST_PAGE + ZeroedSpace.PORTION_BYTES, zeroed.end());
+            assertEquals(FIRST_PAGE + ZeroingPolicy.PORTION_BYTES, zeroed.end());
         }
     }
 
     @Test
     void flushesThatGainNothingByItZeroNothing() throws IOException {
         try (ZeroedSpace zeroed = zeroed(directory)) {
-            zeroed.extend(ZeroedSpace.LARGEST_FLUSH_BYTES + 1, WRITTEN, RESERVED);
+            zeroed.extend(ZeroingPolicy.LARGEST_FLUSH_BYTES + 1, WRITTEN, RESERVED);
             assertEquals(0, zeroed.end());
 
-            zeroed.extend(ZeroedSpace.LARGEST_FLUSH_BYTES, WRITTEN, RESERVED);
-            assertEquals(FIRST_PAGE + ZeroedSpace.PORTION_BYTES, zeroed.end());
+            zeroed.extend(ZeroingPolicy.LARGEST_FLUSH_BYTES, WRITTEN, RESERVED);
+            assertEquals(FIRST_PAGE + ZeroingPolicy.PORTION_BYTES, zeroed.end());
         }
     }
 
@@ -78,28 +78,28 @@ class ZeroedSpaceTest {
     @Test
     void smallFlushesHaveZerosAheadOnSlowDisksToo() throws IOException {
         try (ZeroedSpace zeroed = zeroed(directory)) {
-            portionNs = ZeroedSpace.SLOW_NS + 1;
+            portionNs = ZeroingPolicy.SLOW_NS + 1;
             for (int i = 0; i < 10; i++) {
                 zeroed.extend(1, WRITTEN, RESERVED);
             }
-            assertEquals(FIRST_PAGE + 3L * ZeroedSpace.PORTION_BYTES, zeroed.end());
+            assertEquals(FIRST_PAGE + 3L * ZeroingPolicy.PORTION_BYTES, zeroed.end());
 
-            zeroed.extend(ZeroedSpace.LOADED_FLUSH_BYTES - 1, WRITTEN + ZeroedSpace.PORTION_BYTES, RESERVED);
-            assertEquals(FIRST_PAGE + 4L * ZeroedSpace.PORTION_BYTES, zeroed.end());
+            zeroed.extend(ZeroingPolicy.LOADED_FLUSH_BYTES - 1, WRITTEN + ZeroingPolicy.PORTION_BYTES, RESERVED);
+            assertEquals(FIRST_PAGE + 4L * ZeroingPolicy.PORTION_BYTES, zeroed.end());
         }
     }
 
     @Test
     void diskThatTookLongIsLeftAloneForAWhileUnderLoad() throws IOException {
         try (ZeroedSpace zeroed = zeroed(directory)) {
-            portionNs = ZeroedSpace.SLOW_NS + 1;
+            portionNs = ZeroingPolicy.SLOW_NS + 1;
             zeroed.extend(FLUSH, WRITTEN, 2 * RESERVED);
             portionNs = 0;
-            zeroed.extend(FLUSH, WRITTEN + ZeroedSpace.PAUSE_BYTES - 1, 4 * RESERVED);
-            assertEquals(FIRST_PAGE + ZeroedSpace.PORTION_BYTES, zeroed.end());
+            zeroed.extend(FLUSH, WRITTEN + ZeroingPolicy.PAUSE_BYTES - 1, 4 * RESERVED);
+            assertEquals(FIRST_PAGE + ZeroingPolicy.PORTION_BYTES, zeroed.end());
 
-            zeroed.extend(FLUSH, WRITTEN + ZeroedSpace.PAUSE_BYTES, 4 * RESERVED);
-            assertEquals(FIRST_PAGE + ZeroedSpace.PAUSE_BYTES + ZeroedSpace.PORTION_BYTES, zeroed.end());
+            zeroed.extend(FLUSH, WRITTEN + ZeroingPolicy.PAUSE_BYTES, 4 * RESERVED);
+            assertEquals(FIRST_PAGE + ZeroingPolicy.PAUSE_BYTES + ZeroingPolicy.PORTION_BYTES, zeroed.end());
         }
     }
 
@@ -154,16 +154,16 @@ class ZeroedSpaceTest {
         assumeExt4();
         final SplittableRandom random = new SplittableRandom(1);
         int entries = 0;
-        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+        try (StoreFixture fixture = new StoreFixture(directory).open(WriteMode.DIRECT)) {
             while (fixture.stream.currentFile() < 3 || fixture.space.end() < 2 * StoreLayout.MIB) {
                 for (int i = random.nextInt(40); i >= 0; i--) {
                     entries++;
                     fixture.append(entries, random.nextInt(8000));
                 }
                 fixture.space.maintain();
-                fixture.stream.zeroAhead(fixture.stream.write());
+                fixture.stream.prepare(fixture.stream.write(), true);
             }
-            assertTrue(fixture.stream.zeroedEnd() > 0);
+            assertTrue(fixture.stream.preparedEnd() > 0);
             final byte[] last = Files.readAllBytes(fixture.file(3));
             for (int i = (int) fixture.space.end(); i < last.length; i++) {
                 assertEquals(0, last[i], "at " + i);
@@ -188,16 +188,6 @@ class ZeroedSpaceTest {
         assertEquals(0, zeroed.end());
     }
 
-    /** Else a new file's head would be zeroed, which Chronicle has stored to through its mapping. */
-    @Test
-    void fileIntoWhichNothingWasWrittenYetIsLeftAlone() throws IOException {
-        try (ZeroedSpace zeroed = zeroed(directory)) {
-            zeroed.extend(FLUSH, 0, RESERVED);
-
-            assertEquals(0, zeroed.end());
-        }
-    }
-
     @Test
     @Tag("slow")
     void entriesAreThereThatWereAppendedAndRolledWhileTheFlushThreadZeroed() throws IOException {
@@ -205,7 +195,7 @@ class ZeroedSpaceTest {
         final int payload = 3000;
         final List<Long> positions = new ArrayList<>();
         long zeroedEnd = 0;
-        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+        try (StoreFixture fixture = new StoreFixture(directory).open(WriteMode.DIRECT)) {
             final FlushThread flusher = new FlushThread(fixture.log, false, () -> {}, failure -> {});
             flusher.start();
             while (fixture.stream.currentFile() < FILES) {
@@ -217,12 +207,12 @@ class ZeroedSpaceTest {
                     positions.add(fixture.append(positions.size() + 1L, payload));
                 }
                 flusher.request(fixture.stream.lastSeq(), false);
-                zeroedEnd = Math.max(zeroedEnd, fixture.stream.zeroedEnd());
+                zeroedEnd = Math.max(zeroedEnd, fixture.stream.preparedEnd());
             }
             assertTrue(flusher.stop(fixture.stream.lastSeq(), TimeUnit.SECONDS.toNanos(20)));
             assertTrue(zeroedEnd > StoreLayout.NEXT_FILE_AT, zeroedEnd + " bytes");
         }
-        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+        try (StoreFixture fixture = new StoreFixture(directory).open(WriteMode.DIRECT)) {
             assertEquals(positions.size(), fixture.walk().size());
             for (int i = 0; i < positions.size(); i++) {
                 assertTrue(fixture.holds(positions.get(i), i + 1L, payload), "entry " + (i + 1));
@@ -240,7 +230,7 @@ class ZeroedSpaceTest {
         if (where == directory) {
             assumeExt4();
         }
-        final ZeroedSpace zeroed = new ZeroedSpace(where, () -> nowNs += portionNs);
+        final ZeroedSpace zeroed = new ZeroedSpace(new ZeroingPolicy(where, () -> nowNs += portionNs));
         zeroed.begin(file);
         return zeroed;
     }

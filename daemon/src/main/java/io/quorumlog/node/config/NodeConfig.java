@@ -20,6 +20,7 @@ import java.util.List;
  *     member's peer host
  * @param clientListenPort the port to listen on for clients; the port in {@code cluster} is the advertised one
  * @param isFsync whether an entry is acknowledged only after it is on stable storage
+ * @param isMapped whether records are appended through Chronicle's memory mapping
  * @param heartbeatMs the leader's heartbeat interval
  * @param electionTimeoutMs the minimum election timeout; at least twice {@code heartbeatMs}
  * @param maxEntryBytes the maximum payload size
@@ -42,6 +43,7 @@ public record NodeConfig(
         boolean isBindExplicit,
         int clientListenPort,
         boolean isFsync,
+        boolean isMapped,
         int heartbeatMs,
         int electionTimeoutMs,
         int maxEntryBytes,

@@ -32,6 +32,11 @@ public enum Setting {
             "MODE",
             "fsync",
             "fsync (acknowledged entries survive power loss) or page-cache (they survive process crashes)"),
+    WRITE_MODE(
+            "MODE",
+            "mapped",
+            "mapped (append through Chronicle Queue's memory mapping) or direct (write the same files with system calls,"
+                    + " which is faster)"),
     HEARTBEAT_MS("MS", "50", "leader's heartbeat interval, 1 to 60000"),
     ELECTION_TIMEOUT_MS(
             "MS",

@@ -70,6 +70,7 @@ public final class SettingsReader {
                         || HostPort.isIpLiteral(self.peer().host()),
                 clientListenPort(self),
                 choice(Setting.DURABILITY, "fsync", "page-cache") == 0,
+                choice(Setting.WRITE_MODE, "mapped", "direct") == 0,
                 heartbeatMs,
                 electionTimeoutMs,
                 number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),

@@ -6,19 +6,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Decides when to flush what the event loop has written in page-cache mode: one second after the last flush, or after
+ * Decides when to flush what the append thread has written in page-cache mode: one second after the last flush, or after
  * {@link #MAX_UNFLUSHED_BYTES}. No client waits for this flush. It limits the data lost in a power failure to little
  * more than one second's worth. It also keeps elections short, because flushing a vote also flushes everything before
  * it, which could otherwise be gigabytes.
  */
 final class BackgroundFlush {
-    /** A higher limit makes the event loop's writes wait longer for a flush (measured from 2 to 64 MiB). */
+    /** A higher limit makes the append thread wait longer for a flush (measured from 2 to 64 MiB). */
     static final int MAX_UNFLUSHED_BYTES = 4 * StoreLayout.MIB;
 
     static final long SPACING_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier nanoTime;
-    private final AtomicLong writtenBytes = new AtomicLong(); // incremented by the event loop
+    private final AtomicLong writtenBytes = new AtomicLong(); // incremented by the append thread
     private volatile long flushedBytes;
     private long flushedNs; // flush thread only
 
@@ -28,7 +28,7 @@ final class BackgroundFlush {
     }
 
     /**
-     * Counts bytes that the event loop has written. Called on that thread after it has marked the records as durable.
+     * Counts bytes that the append thread has written. Called on that thread after it has marked the records as durable.
      *
      * @param bytes the number of bytes, or 0 if the flush thread wrote the records together with a vote. That flush may
      *     not have covered them, so they still need a flush.
@@ -54,7 +54,7 @@ final class BackgroundFlush {
     }
 
     /**
-     * Total bytes that the event loop has written, to be passed to {@link #flushed}. The flush thread must read this
+     * Total bytes that the append thread has written, to be passed to {@link #flushed}. The flush thread must read this
      * before it determines what to flush.
      */
     long writtenBytes() {
@@ -64,7 +64,7 @@ final class BackgroundFlush {
     /**
      * Records a completed flush. Flush thread only.
      *
-     * @param bytes how many of the bytes written by the event loop the flush covers
+     * @param bytes how many of the bytes written by the append thread the flush covers
      * @return how many of those bytes no earlier flush covered
      */
     long flushed(final long bytes) {

@@ -121,16 +121,25 @@ public final class DamageRepair {
         if (Files.exists(target)) {
             return;
         }
+        copy(file, Long.MAX_VALUE, target);
+    }
+
+    /** Atomically replaces {@code target} with the first {@code length} bytes of a file. */
+    private void copy(final int file, final long length, final Path target) throws IOException {
         final Path unfinished = repairDirectory.resolve(FileCycle.fileName(file) + COPYING);
-        try (FileChannel from = FileChannel.open(directory.resolve(FileCycle.fileName(file)), READ);
-                FileChannel to = FileChannel.open(unfinished, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            final long size = from.size();
-            for (long done = 0; done < size; ) {
-                done += from.transferTo(done, size - done, to);
+        try {
+            try (FileChannel from = FileChannel.open(directory.resolve(FileCycle.fileName(file)), READ);
+                    FileChannel to = FileChannel.open(unfinished, CREATE, WRITE, TRUNCATE_EXISTING)) {
+                final long size = Math.min(length, from.size());
+                for (long done = 0; done < size; ) {
+                    done += from.transferTo(done, size - done, to);
+                }
+                to.force(true);
             }
-            to.force(true);
+            Files.move(unfinished, target, ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(unfinished);
         }
-        Files.move(unfinished, target, ATOMIC_MOVE);
     }
 
     private void move(final int file) throws IOException {
@@ -143,10 +152,17 @@ public final class DamageRepair {
         Files.move(directory.resolve(FileCycle.fileName(file)), target, ATOMIC_MOVE);
     }
 
+    /** Replaces a file with its intact part, because a tailer in another process may have the rest mapped. */
     private void cut(final int file, final long offset) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory.resolve(FileCycle.fileName(file)), WRITE)) {
-            channel.truncate(offset);
-            channel.force(true);
+        final Path path = directory.resolve(FileCycle.fileName(file));
+        try {
+            copy(file, offset, path);
+        } catch (final IOException noRoomForAnotherCopy) {
+            // The member's recovery matters more than a tailer.
+            try (FileChannel channel = FileChannel.open(path, WRITE)) {
+                channel.truncate(offset);
+                channel.force(true);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorumlog.store.LogSpace;
 import io.quorumlog.store.PageCacheLimiter;
 import io.quorumlog.store.os.NoSpaceException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,7 +31,9 @@ import org.agrona.CloseHelper;
  * and exits. It never retries, because the kernel reports a failed write only once and may then mark pages as clean
  * that never reached the disk.
  *
- * <p>Between flushes, the thread maintains {@link LogSpace}, {@code ZeroedSpace}, {@link PageCacheLimiter},
+ * <p>In page-cache mode, an {@link AppendThread} stores the records, and this thread flushes them in the background.
+ *
+ * <p>Between flushes, the thread maintains {@link LogSpace}, {@code PagePreparer}, {@link PageCacheLimiter},
  * {@link FlushMarker} and {@link CopyDetector}. {@link DirectoryWatch} ensures that a record counts as durable only if
  * a later startup would find it.
  */
@@ -50,9 +53,10 @@ public final class FlushThread {
     private final Runnable wakeUp;
     private final Consumer<StorageException> onFailure;
     private final Thread thread;
+    private final AppendThread appendThread; // runs only in page-cache mode
 
     private volatile long requestedSeq;
-    private volatile long durableSeq;
+    private final AtomicLong durableSeq = new AtomicLong();
     private volatile long flushedSeq;
     private volatile long flushes;
     private volatile long flushedBytes;
@@ -67,9 +71,9 @@ public final class FlushThread {
 
     /**
      * @param pageCache whether records count as durable once they are in the page cache
-     * @param wakeUp wakes the event loop; called on either thread when the durable sequence number has advanced or
+     * @param wakeUp wakes the event loop; called on any thread when the durable sequence number has advanced or
      *     space has been reserved
-     * @param onFailure called on the flush thread. A full disk is reported once, as a {@link NoSpaceException}, and
+     * @param onFailure called on the flush or append thread. A full disk is reported once, as a {@link NoSpaceException}, and
      *     flushing continues. After any other failure of a write, flush or reservation, the thread exits.
      */
     public FlushThread(
@@ -110,18 +114,22 @@ public final class FlushThread {
         firstUnforcedFile = space.currentFile();
         thread = new Thread(this::run, "flush");
         thread.setDaemon(true);
+        appendThread = new AppendThread(stream, this::onStored, onFailure);
     }
 
     public void start() {
         space.onNeed(this::wake);
         thread.start();
+        if (pageCache) {
+            appendThread.start();
+        }
     }
 
     /**
      * Requests that all records up to a sequence number become durable. Very cheap if there are no new records.
      * Event-loop thread only.
      *
-     * <p>In page-cache mode, this writes the records immediately and they count as durable. Hard states are still
+     * <p>In page-cache mode, records count as durable once they are in the page cache. Hard states are still
      * flushed, because a forgotten vote could elect two leaders. Records after an unflushed hard state wait for its
      * flush, because the durable sequence number cannot skip it.
      *
@@ -129,19 +137,12 @@ public final class FlushThread {
      * @param withHardState whether a hard state was appended since the last call
      */
     public void request(final long recordSeq, final boolean withHardState) {
-        if (recordSeq <= durableSeq) {
+        if (recordSeq <= durableSeq.get()) {
             return;
         }
-        final boolean isOutstanding = requestedSeq > durableSeq;
         if (pageCache && !withHardState) {
-            if (!isOutstanding) {
-                final long bytes = stream.write();
-                directory.check();
-                durableSeq = recordSeq;
-                wakeUp.run();
-                if (background.wrote(bytes)) {
-                    wake();
-                }
+            if (requestedSeq <= durableSeq.get()) { // otherwise a hard state is waiting for its flush
+                appendThread.request(recordSeq);
             }
         } else if (recordSeq > requestedSeq) {
             requestedSeq = recordSeq;
@@ -149,9 +150,17 @@ public final class FlushThread {
         }
     }
 
+    private void onStored(final long recordSeq, final long bytes) {
+        durableSeq.accumulateAndGet(recordSeq, Math::max);
+        wakeUp.run();
+        if (background.wrote(bytes)) {
+            wake();
+        }
+    }
+
     /** Sequence number of the last record that is durable by this mode's guarantee. Never decreases. */
     public long durableSeq() {
-        return durableSeq;
+        return durableSeq.get();
     }
 
     /** Sequence number of the last record flushed to disk. In page-cache mode, it lags behind {@link #durableSeq}. */
@@ -179,6 +188,7 @@ public final class FlushThread {
     public boolean stop(final long lastSeq, final long timeoutNs) {
         requestedSeq = Math.max(requestedSeq, lastSeq);
         isStopping = true;
+        appendThread.stop();
         wake();
         final long deadlineNs = System.nanoTime() + timeoutNs;
         boolean interrupted = false;
@@ -223,13 +233,13 @@ public final class FlushThread {
                 directory.check(); // An idle node notices within a second. flush() does its own check.
             }
             maintainSpace();
-            final long writtenByLoop = background.writtenBytes();
+            final long storedBytes = background.writtenBytes();
             final long bytesBefore = flushedBytes;
             final long target = requestedSeq;
             if (target > flushedSeq) {
-                flush(target, writtenByLoop);
+                flush(target, storedBytes);
             } else if (background.dueInNs() == 0) {
-                flush(durableSeq, writtenByLoop);
+                flush(durableSeq.get(), storedBytes);
             }
             pageCacheLimiter.skipTo(space.oldestFile());
             pageCacheLimiter.evict(space.currentFile(), space.end());
@@ -278,14 +288,16 @@ public final class FlushThread {
         }
     }
 
-    private void flush(final long target, final long writtenByLoop) {
+    private void flush(final long target, final long storedBytes) {
         final long startedNs = nanoTime.getAsLong();
         final long hardState = stream.lastHardState(); // read first, so that its file is flushed below
-        final int currentFile = space.currentFile();
         final long bytes = stream.write();
-        for (int file = firstUnforcedFile; file <= currentFile; file++) {
+        final long written = stream.writtenPosition();
+        final int currentFile = RecordStream.file(written);
+        for (int file = firstUnforcedFile; file < currentFile; file++) {
             force.forceFile(file);
         }
+        force.forceRecords(currentFile, RecordStream.offset(written));
         if (directoryForcedFor != currentFile) {
             force.forceDirectory();
             directoryForcedFor = currentFile;
@@ -294,15 +306,13 @@ public final class FlushThread {
         flushedHardState = hardState;
         directory.check(); // otherwise records that are already lost might be acknowledged
         flushedSeq = target; // Set before durableSeq. The event loop may see it early, but it is already true.
-        if (target > durableSeq) { // the event loop may have advanced it further
-            durableSeq = target;
-        }
+        durableSeq.accumulateAndGet(target, Math::max); // the append thread may have advanced it further
         flushTimes.record(nanoTime.getAsLong() - startedNs, 1);
-        flushedBytes += bytes + background.flushed(writtenByLoop);
+        flushedBytes += bytes + background.flushed(storedBytes);
         flushes++;
         wakeUp.run();
-        if (!pageCache) { // in page-cache mode the event loop writes, and zeroing would block it
-            stream.zeroAhead(bytes);
+        if (!pageCache) { // otherwise the append thread does it
+            stream.prepare(bytes, true);
         }
     }
 

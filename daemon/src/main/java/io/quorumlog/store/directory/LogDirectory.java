@@ -23,6 +23,7 @@ import io.quorumlog.store.ReserveMode;
 import io.quorumlog.store.SpaceReserve;
 import io.quorumlog.store.StoreFormat;
 import io.quorumlog.store.StoreLayout;
+import io.quorumlog.store.WriteMode;
 import io.quorumlog.store.os.FileIdentity;
 import io.quorumlog.store.os.IoErrors;
 import io.quorumlog.store.os.LibC;
@@ -107,7 +108,11 @@ public final class LogDirectory implements AutoCloseable {
      *     loaded
      */
     public static OpenedLog open(
-            final Path directory, final NodeIdentity identity, final int maxRecordBytes, final ReserveMode mode) {
+            final Path directory,
+            final NodeIdentity identity,
+            final int maxRecordBytes,
+            final ReserveMode mode,
+            final WriteMode writeMode) {
         final LogDirectory locked = lock(directory);
         try {
             final SpaceReserve reserve = new SpaceReserve(directory, mode, maxRecordBytes);
@@ -119,7 +124,8 @@ public final class LogDirectory implements AutoCloseable {
             return new OpenedLog(
                     locked,
                     recovered,
-                    locked.openAt(recovered.oldestFile(), end, recovered.flushedBefore(), maxRecordBytes, reserve),
+                    locked.openAt(
+                            recovered.oldestFile(), end, recovered.flushedBefore(), maxRecordBytes, reserve, writeMode),
                     repair);
         } catch (final Throwable t) {
             locked.close();
@@ -129,7 +135,7 @@ public final class LogDirectory implements AutoCloseable {
 
     /** Opens a log for a tool, which keeps no reserve of disk space. */
     public static OpenedLog open(final Path directory, final NodeIdentity identity, final int maxRecordBytes) {
-        return open(directory, identity, maxRecordBytes, ReserveMode.IGNORE);
+        return open(directory, identity, maxRecordBytes, ReserveMode.IGNORE, WriteMode.MAPPED);
     }
 
     /**
@@ -310,7 +316,7 @@ public final class LogDirectory implements AutoCloseable {
     private static boolean isLeftover(final Path path) {
         final String name = path.getFileName().toString();
         // The last pattern matches the native library, which is extracted here, loaded and deleted.
-        return name.equals("metadata.cq4t")
+        return name.equals(StoreLayout.TABLE_NAME)
                 || name.equals(CopyDetector.UNFINISHED_NAME)
                 || name.endsWith(FileCycle.DISCARDED)
                 || name.endsWith(".precreated")
@@ -343,7 +349,8 @@ public final class LogDirectory implements AutoCloseable {
             final long endPosition,
             final long flushedBefore,
             final int maxRecordBytes,
-            final SpaceReserve reserve) {
+            final SpaceReserve reserve,
+            final WriteMode writeMode) {
         final long kept = removeAfter(endPosition);
         int[] numbers = files.numbers();
         final boolean isNew = kept == RecordStream.NONE;
@@ -365,7 +372,7 @@ public final class LogDirectory implements AutoCloseable {
         DirectoryWatch watch = null;
         try {
             watch = new DirectoryWatch(directory, lockKey);
-            return new ChronicleRecordStream(directory, space, flushMarker, watch, current, end);
+            return new ChronicleRecordStream(directory, space, flushMarker, watch, writeMode, current, end);
         } catch (final Throwable t) {
             CloseHelper.quietCloseAll(flushMarker, watch);
             throw t;
@@ -414,19 +421,21 @@ public final class LogDirectory implements AutoCloseable {
 
     private static void prepareForAppending(final Path path, final long end) {
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
+            final long length = StoreFormat.minimumLength(end);
+            channel.truncate(length);
             // Also removes the end mark, which is present if the process died before it started the next file.
-            channel.truncate(end);
-            final ByteBuffer header = StoreFormat.storeHeader();
-            while (header.hasRemaining()) {
-                channel.write(header, header.position());
-            }
-            // The aligned end may lie beyond the last byte kept.
-            if (channel.size() < end) {
-                channel.write(ByteBuffer.allocate((int) (end - channel.size())), channel.size());
-            }
+            writeFully(channel, ByteBuffer.allocate((int) (length - end)), end);
+            writeFully(channel, StoreFormat.storeHeader(), 0);
             channel.force(true);
         } catch (final IOException e) {
             throw new StorageException(path + ": cannot be prepared for appending: " + IoErrors.of(e), e);
+        }
+    }
+
+    private static void writeFully(final FileChannel channel, final ByteBuffer bytes, final long offset)
+            throws IOException {
+        while (bytes.hasRemaining()) {
+            channel.write(bytes, offset + bytes.position());
         }
     }
 

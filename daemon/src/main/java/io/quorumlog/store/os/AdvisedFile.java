@@ -3,7 +3,7 @@ package io.quorumlog.store.os;
 import java.nio.file.Path;
 
 /**
- * Advises the kernel which parts of a file to cache ({@code posix_fadvise}). Nothing depends on the advice, and the
+ * Advises the kernel which parts of a file to cache or write back. Nothing depends on the advice, and the
  * calls never fail, even if the file or the function does not exist. The file is opened on first use. Not thread-safe.
  */
 public final class AdvisedFile implements AutoCloseable {
@@ -31,14 +31,25 @@ public final class AdvisedFile implements AutoCloseable {
         advise(from, length, LibC.POSIX_FADV_DONTNEED);
     }
 
+    /** Writes a range's dirty pages to the device and waits for that. This does not make them durable. */
+    public void writeBack(final long from, final long length) {
+        if (open()) {
+            LibC.syncFileRange(descriptor, from, length);
+        }
+    }
+
     private void advise(final long from, final long length, final int advice) {
+        if (open()) {
+            LibC.posixFadvise(descriptor, from, length, advice);
+        }
+    }
+
+    private boolean open() {
         if (!isOpened) {
             isOpened = true;
             descriptor = LibC.isAvailable() ? LibC.open(path, LibC.O_RDONLY) : NONE;
         }
-        if (descriptor >= 0) {
-            LibC.posixFadvise(descriptor, from, length, advice);
-        }
+        return descriptor >= 0;
     }
 
     @Override

@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** Reserves disk space for individual files with fallocate, and releases it. Thread-safe; keeps no file open. */
 public final class FileSpace {
@@ -120,7 +118,7 @@ public final class FileSpace {
         }
     }
 
-    /** Truncates a file. Callers never write beyond the new length, not even through a mapping. */
+    /** Truncates a file. No process may access a mapping beyond the new length. */
     public void trim(final String name, final long length) {
         final Path path = directory.resolve(name);
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
@@ -129,24 +127,6 @@ public final class FileSpace {
             }
         } catch (final IOException e) {
             throw new StorageException(path + ": cannot be truncated to " + length + " bytes: " + IoErrors.of(e), e);
-        }
-    }
-
-    /**
-     * Renames a file if it exists.
-     *
-     * @return the file's length, or 0 if it does not exist
-     */
-    public long rename(final String name, final String newName) {
-        final Path path = directory.resolve(name);
-        try {
-            final long length = Files.size(path);
-            Files.move(path, directory.resolve(newName), StandardCopyOption.ATOMIC_MOVE);
-            return length;
-        } catch (final NoSuchFileException e) {
-            return 0;
-        } catch (final IOException e) {
-            throw new StorageException(path + ": cannot be renamed: " + IoErrors.of(e), e);
         }
     }
 

@@ -3,8 +3,10 @@ package io.quorumlog.store.os;
 import com.kenai.jffi.CallContext;
 import com.kenai.jffi.CallingConvention;
 import com.kenai.jffi.Invoker;
+import com.kenai.jffi.LastError;
 import com.kenai.jffi.Library;
 import com.kenai.jffi.MemoryIO;
+import com.kenai.jffi.PageManager;
 import com.kenai.jffi.Type;
 import io.quorumlog.log.format.StorageException;
 import java.io.IOException;
@@ -22,9 +24,14 @@ public final class LibC {
     static final int O_RDONLY = 0;
     static final int O_RDWR = 2;
     static final int FALLOC_FL_KEEP_SIZE = 1;
+    static final int FALLOC_FL_PUNCH_HOLE = 2;
     static final int POSIX_FADV_WILLNEED = 3;
     static final int POSIX_FADV_DONTNEED = 4;
+    static final int MADV_RANDOM = 1;
     public static final int MADV_DONTNEED = 4;
+    static final int MADV_POPULATE_WRITE = 23;
+    private static final int MS_SYNC = 4;
+    private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
     static final int AT_FDCWD = -100;
     static final int STATX_INO = 0x100;
 
@@ -34,6 +41,9 @@ public final class LibC {
     static final int ENOSYS = 38;
     static final int EOPNOTSUPP = 95;
     static final int EDQUOT = 122;
+
+    /** Whether {@link #msync} may be called. Elsewhere it promises less than fdatasync. */
+    public static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
     /** The error that prevented the functions from loading, or null. */
     private static final LinkageError FAILURE = load();
@@ -152,8 +162,27 @@ public final class LibC {
         Functions.POSIX_FADVISE.call(descriptor, offset, length, advice);
     }
 
-    public static void madvise(final long address, final long length, final int advice) {
-        Functions.MADVISE.call(address, length, advice);
+    /** Returns whether the call succeeded. */
+    public static boolean madvise(final long address, final long length, final int advice) {
+        return Functions.MADVISE.call(address, length, advice) == 0;
+    }
+
+    /** Does what fdatasync does, but only for a range of a shared mapping. Linux only. */
+    public static void msync(final long address, final long length) throws IOException {
+        final long start = pageStart(address);
+        if (Functions.MSYNC.call(start, address + length - start, MS_SYNC) != 0) {
+            throw new IOException(errorText(LastError.getInstance().get()));
+        }
+    }
+
+    /** Writes a range's dirty pages to the device, without flushing its cache. Does nothing if the system can't. */
+    static void syncFileRange(final int descriptor, final long offset, final long length) {
+        Functions.SYNC_FILE_RANGE.call(descriptor, offset, length, SYNC_FILE_RANGE_WRITE_AND_WAIT);
+    }
+
+    /** Rounds down to a multiple of the machine's page size, which may be larger than 4 KiB. */
+    static long pageStart(final long offset) {
+        return offset & -Functions.PAGE_BYTES;
     }
 
     /** A separate class, so that {@link LibC} can report why loading failed. */
@@ -167,6 +196,10 @@ public final class LibC {
         static final Function POSIX_FADVISE =
                 new Function("posix_fadvise", Type.SINT, Type.SINT64, Type.SINT64, Type.SINT);
         static final Function MADVISE = new Function("madvise", Type.POINTER, Type.SINT64, Type.SINT);
+        static final Function MSYNC = new Function("msync", true, Type.POINTER, Type.SINT64, Type.SINT);
+        static final Function SYNC_FILE_RANGE =
+                new Function("sync_file_range", Type.SINT, Type.SINT64, Type.SINT64, Type.UINT);
+        static final long PAGE_BYTES = PageManager.getInstance().pageSize();
 
         private Functions() {}
 
@@ -192,8 +225,12 @@ public final class LibC {
         private final CallContext signature;
 
         Function(final String name, final Type... arguments) {
+            this(name, false, arguments);
+        }
+
+        Function(final String name, final boolean savesErrno, final Type... arguments) {
             address = Library.getDefault().getSymbolAddress(name);
-            signature = CallContext.getCallContext(Type.SINT, arguments, CallingConvention.DEFAULT, false);
+            signature = CallContext.getCallContext(Type.SINT, arguments, CallingConvention.DEFAULT, savesErrno);
         }
 
         int call(final long first) {

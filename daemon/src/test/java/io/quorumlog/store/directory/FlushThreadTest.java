@@ -3,7 +3,6 @@ package io.quorumlog.store.directory;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,8 +44,6 @@ class FlushThreadTest {
 
     private final List<StorageException> failures = new CopyOnWriteArrayList<>();
     private final AtomicInteger wakeUps = new AtomicInteger();
-    private final Thread loop = Thread.currentThread();
-    private int wakeUpsByTheLoop;
     private final GatedForce force = new GatedForce();
     private StoreFixture fixture;
     private FlushThread flusher;
@@ -78,9 +75,10 @@ class FlushThreadTest {
 
     private void wakeUp() {
         wakeUps.incrementAndGet();
-        if (Thread.currentThread() == loop) {
-            wakeUpsByTheLoop++;
-        }
+    }
+
+    private void awaitDurable(final long recordSeq) {
+        await().until(() -> flusher.durableSeq() == recordSeq);
     }
 
     private void appendAndRequest(final boolean withHardState) {
@@ -141,7 +139,9 @@ class FlushThreadTest {
         start(true);
         replace(name);
 
-        assertThrows(StorageException.class, () -> appendAndRequest(false));
+        appendAndRequest(false);
+
+        await().until(() -> !failures.isEmpty() || flusher.durableSeq() == 1);
         assertEquals(0, flusher.durableSeq());
     }
 
@@ -233,16 +233,16 @@ class FlushThreadTest {
     }
 
     @Test
-    void pageCacheModeReportsAtOnceAndForcesNothingThen() {
+    void pageCacheModeReportsWhatIsInTheFileAndForcesNothingThen() {
         start(true);
 
         appendAndRequest(false);
 
-        assertEquals(1, flusher.durableSeq());
+        awaitDurable(1);
         assertEquals(1, recordsInTheFile());
-        assertEquals(1, wakeUpsByTheLoop);
+        await().until(() -> wakeUps.get() > 0);
         appendAndRequest(false);
-        assertEquals(2, flusher.durableSeq());
+        awaitDurable(2);
         assertTrue(force.begun.isEmpty());
     }
 
@@ -255,7 +255,7 @@ class FlushThreadTest {
         await().until(() -> force.begun.size() == 1);
 
         appendAndRequest(false);
-        assertEquals(2, flusher.durableSeq());
+        awaitDurable(2);
         assertEquals(0, flusher.flushedSeq());
         force.gate.release(2);
 
@@ -292,7 +292,7 @@ class FlushThreadTest {
         await().until(() -> flusher.durableSeq() == 1);
         flusher.request(2, false);
 
-        assertEquals(2, flusher.durableSeq());
+        awaitDurable(2);
         assertEquals(2, recordsInTheFile());
         assertEquals(List.of(1, DIRECTORY), force.begun);
     }
@@ -423,7 +423,7 @@ class FlushThreadTest {
         await().until(() -> flusher.durableSeq() == 2);
 
         flusher.request(3, false);
-        assertEquals(3, flusher.durableSeq());
+        awaitDurable(3);
         nowNs.addAndGet(BackgroundFlush.SPACING_NS);
 
         await().until(() -> flusher.flushedSeq() == 3);

@@ -14,6 +14,7 @@ import io.quorumlog.store.ReserveMode;
 import io.quorumlog.store.SpaceReserve;
 import io.quorumlog.store.StoreFixture;
 import io.quorumlog.store.StoreFormat;
+import io.quorumlog.store.WriteMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -166,7 +167,8 @@ class LogDirectoryTest {
                                         end,
                                         0,
                                         StoreFixture.MAX_RECORD_BYTES,
-                                        new SpaceReserve(locked.path(), ReserveMode.IGNORE, 0)),
+                                        new SpaceReserve(locked.path(), ReserveMode.IGNORE, 0),
+                                        WriteMode.MAPPED),
                                 none)
                         .close();
             }

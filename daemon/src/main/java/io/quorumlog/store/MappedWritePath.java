@@ -1,0 +1,122 @@
+package io.quorumlog.store;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.MappedPages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import net.openhft.chronicle.bytes.BytesStore;
+import net.openhft.chronicle.bytes.PointerBytesStore;
+import net.openhft.chronicle.queue.ExcerptAppender;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Appends records through Chronicle's {@link ExcerptAppender}, and verifies that each one landed at the offset that the
+ * event loop computed.
+ *
+ * <p>A store to a mapping has no error code; it raises SIGBUS. Pages are therefore made writable with a system call
+ * first, which does report errors. If a store faults all the same, the JVM skips it and throws an {@link InternalError}
+ * some time later, possibly after the acknowledgement. The verification therefore compares every byte.
+ */
+final class MappedWritePath implements WritePath {
+    /** The pages that hold only the store header and the index, which Chronicle updates as it appends. */
+    private static final int HEAD_BYTES = StoreFormat.FIRST_DOCUMENT / FileSpace.PAGE_BYTES * FileSpace.PAGE_BYTES;
+
+    /**
+     * Full pages leave the process's resident memory once they add up to this size. Doing that before a flush takes one
+     * TLB shootdown, where the flush would take one per page.
+     */
+    private static final int RELEASE_BYTES = 16 * 1024;
+
+    private final UnsafeBuffer buffer;
+    private final ExcerptAppender appender;
+    private final PagePreparer preparer;
+    private final PointerBytesStore record = BytesStore.nativePointer();
+    private final UnsafeBuffer mapping = new UnsafeBuffer(0, 0);
+    private Path file;
+    private MappedPages pages;
+    private long releasedEnd;
+
+    MappedWritePath(final UnsafeBuffer buffer, final ExcerptAppender appender, final ZeroingPolicy zeroing) {
+        this.buffer = buffer;
+        this.appender = appender;
+        preparer = new PagePreparer(zeroing);
+        record.singleThreadedCheckDisabled(true);
+    }
+
+    @Override
+    public void begin(final Path newFile, final MappedPages newPages) {
+        file = newFile;
+        pages = newPages;
+        mapping.wrap(pages.address(), StoreLayout.BLOCK_BYTES);
+        releasedEnd = StoreFormat.FIRST_DOCUMENT;
+        preparer.begin(file, pages);
+    }
+
+    @Override
+    public void write(final int from, final int to) throws IOException {
+        makeWritable(from, to);
+        for (int document = from; document < to; ) {
+            final int length = buffer.getInt(document, LITTLE_ENDIAN);
+            final int offset = document + StoreFormat.DOCUMENT_HEADER_LENGTH;
+            record.set(buffer.addressOffset() + offset, length);
+            appender.writeBytes(record);
+            document = (int) StoreFormat.align((long) offset + length);
+        }
+        if (!isStored(from, to)) {
+            throw new IOException("the file does not hold what was appended");
+        }
+        if (to - releasedEnd >= RELEASE_BYTES) {
+            pages.release(releasedEnd, to);
+            releasedEnd = to;
+        }
+    }
+
+    private boolean isStored(final int from, final int to) {
+        long difference = mapping.getInt(to - Integer.BYTES) ^ buffer.getInt(to - Integer.BYTES);
+        for (int offset = from; offset <= to - Long.BYTES; offset += Long.BYTES) {
+            difference |= mapping.getLong(offset) ^ buffer.getLong(offset);
+        }
+        return difference == 0;
+    }
+
+    @Override
+    public void beforeRoll(final int end) throws IOException {
+        makeWritable(end, end);
+    }
+
+    /** Covers all that Chronicle touches: the head of the file, the records, and a few bytes after them. */
+    private void makeWritable(final int from, final int to) throws IOException {
+        final int touchedEnd = to + StoreFormat.END_MARK_LENGTH;
+        if (pages.makeWritable(0, HEAD_BYTES) && pages.makeWritable(from, touchedEnd)) {
+            return;
+        }
+        // A page fault does not say why it failed, but a system call that rewrites a zero after the records does.
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            if (channel.size() < touchedEnd) {
+                throw new IOException("another process has truncated it");
+            }
+            channel.write(ByteBuffer.allocate(1), from);
+        }
+        throw new IOException(FileAppender.FAULT);
+    }
+
+    @Override
+    public void prepare(final long batchBytes, final long end, final long reservedEnd, final boolean isFlushAwaited) {
+        preparer.extend(batchBytes, end, reservedEnd, isFlushAwaited);
+    }
+
+    @Override
+    public long preparedEnd() {
+        return preparer.end();
+    }
+
+    @Override
+    public void close() {
+        preparer.close();
+    }
+}

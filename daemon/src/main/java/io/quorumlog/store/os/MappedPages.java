@@ -1,0 +1,39 @@
+package io.quorumlog.store.os;
+
+import org.jspecify.annotations.NullMarked;
+
+/** Controls which pages of a writable file mapping are in memory. Offsets are those of the file. */
+@NullMarked
+public final class MappedPages {
+    /** Linux 5.14 and later. An empty range checks only that the advice is known. */
+    private static final boolean CAN_POPULATE = LibC.madvise(0, 0, LibC.MADV_POPULATE_WRITE);
+
+    private final long address;
+
+    /** Disables read-ahead for the mapping: it would create large folios, and a flush writes whole folios. */
+    public MappedPages(final long address, final long length) {
+        this.address = address;
+        LibC.madvise(address, length, LibC.MADV_RANDOM);
+    }
+
+    /** The address of the file's first byte. */
+    public long address() {
+        return address;
+    }
+
+    /**
+     * Takes the page faults that stores to a range would take. Does nothing on systems that cannot.
+     *
+     * @return false if a store to the range would raise SIGBUS
+     */
+    public boolean makeWritable(final long from, final long to) {
+        final long start = LibC.pageStart(from);
+        return !CAN_POPULATE || LibC.madvise(address + start, to - start, LibC.MADV_POPULATE_WRITE);
+    }
+
+    /** Removes a range from the process's resident memory. Its data stays in the page cache, flushed or not. */
+    public void release(final long from, final long to) {
+        final long start = LibC.pageStart(from);
+        LibC.madvise(address + start, LibC.pageStart(to) - start, LibC.MADV_DONTNEED);
+    }
+}
