@@ -160,6 +160,11 @@ final class RecordWriter {
         return (unmarked || isTrimUnmarked || isFileStateDue()) && evidence.isEverythingFlushed();
     }
 
+    /** See {@link ReplicaLog#isCommitUnmarked()}. */
+    boolean isCommitUnmarked() {
+        return state.commitIndex() > newestWatermark;
+    }
+
     /** See {@link ReplicaLog#lastMark()}. */
     void lastMark() {
         if (isMarkDue()) {

@@ -134,6 +134,11 @@ public final class ReplicaLog implements RaftLog {
         return writer.isMarkDue();
     }
 
+    /** Whether entries are committed that the files do not show as committed. */
+    public boolean isCommitUnmarked() {
+        return writer.isCommitUnmarked();
+    }
+
     /** Writes a mark. Called when the log has been idle for a while and {@link #isMarkDue()} is true. */
     public void mark() {
         writer.mark();

@@ -63,6 +63,8 @@ public final class Replica implements ReplicaPort {
     private long wallMs;
     private long seenSeq;
     private long markDeadlineNs = Long.MAX_VALUE;
+    /** When the files must show the commit index, for tailers. New records do not postpone it. */
+    private long commitMarkDeadlineNs = Long.MAX_VALUE;
     private long shutdownDeadlineNs = Long.MAX_VALUE;
 
     /**
@@ -253,6 +255,12 @@ public final class Replica implements ReplicaPort {
                 log.mark();
             }
         }
+        if (nowNs >= commitMarkDeadlineNs) {
+            commitMarkDeadlineNs = Long.MAX_VALUE;
+            if (log.isCommitUnmarked()) {
+                log.markIfRoom();
+            }
+        }
     }
 
     @Override
@@ -265,6 +273,11 @@ public final class Replica implements ReplicaPort {
             markDeadlineNs = nowNs + MARK_AFTER_NS;
         } else if (markDeadlineNs == Long.MAX_VALUE && log.isMarkDue()) {
             markDeadlineNs = nowNs + MARK_AFTER_NS;
+        }
+        if (!log.isCommitUnmarked()) {
+            commitMarkDeadlineNs = Long.MAX_VALUE;
+        } else if (commitMarkDeadlineNs == Long.MAX_VALUE) {
+            commitMarkDeadlineNs = nowNs + MARK_AFTER_NS;
         }
         trace.flush();
     }
@@ -282,7 +295,7 @@ public final class Replica implements ReplicaPort {
     @Override
     public long deadlineNs() {
         return Math.min(
-                Math.min(raft.deadlineNs(), sessions.deadlineNs()),
+                Math.min(commitMarkDeadlineNs, Math.min(raft.deadlineNs(), sessions.deadlineNs())),
                 Math.min(retention.deadlineNs(), Math.min(markDeadlineNs, shutdownDeadlineNs)));
     }
 
