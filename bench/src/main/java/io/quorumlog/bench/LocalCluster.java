@@ -236,7 +236,7 @@ final class LocalCluster implements AutoCloseable {
         FileTree.delete(dataDirectory(id));
     }
 
-    private Path dataDirectory(final int id) {
+    Path dataDirectory(final int id) {
         return directory.resolve("node-" + id);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients and report really run, if only for a moment, and leave nothing behind. */
+/** The commands catch-up, clients, report and tail really run, if only for a moment, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
     @Test
@@ -67,6 +67,15 @@ final class BenchProgramsIT extends BenchScript {
                         .matches(
                                 "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
                 outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void latenessOfTheFilesIsMeasured() {
+        final Outcome outcome = run("tail", "--rates=100", "--seconds=0.2");
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().matches("(?s).*100 +leader +\\d.*100 +follower +\\d.*"), outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The program on {@code docs/develop/chronicle-queue.md}, run by the command below it, on a copy of a log. */
+/** The programs on {@code docs/develop/chronicle-queue.md}, each run by the command below it. */
 @Tag("slow")
 final class ChronicleQueueIT {
     @RegisterExtension
@@ -24,9 +24,9 @@ final class ChronicleQueueIT {
         final long first = cluster.append("hello");
         final long second = cluster.append("gr\u00fc\u00dfe");
         final Path place = Files.createDirectory(cluster.directory().resolve("place"));
-        Files.writeString(place.resolve("PrintLog.java"), block("java"));
+        Files.writeString(place.resolve("PrintLog.java"), block("java", "PrintLog"));
         final Path built = Version.ROOT.toAbsolutePath().resolve("daemon/target");
-        final String command = block("sh")
+        final String command = block("sh", "PrintLog")
                 .replace("daemon/target", built.toString())
                 .replace("data/node-1", cluster.dataDir(1).toString());
 
@@ -41,13 +41,44 @@ final class ChronicleQueueIT {
         assertEquals(first + " hello\n" + second + " gr\u00fc\u00dfe\n", output);
     }
 
-    private static String block(final String language) {
+    @Test
+    void programOnThePageFollowsARunningNode() throws Exception {
+        cluster.startAll();
+        final long first = cluster.append("hello");
+        final Path place = Files.createDirectory(cluster.directory().resolve("place"));
+        Files.writeString(place.resolve("FollowLog.java"), block("java", "FollowLog"));
+        final Path built = Version.ROOT.toAbsolutePath().resolve("daemon/target");
+        final String command = block("sh", "FollowLog")
+                .replace("daemon/target", built.toString())
+                .replace("data/node-1", cluster.dataDir(1).toString());
+        final ProcessBuilder builder =
+                new ProcessBuilder("sh", "-euc", "PATH=\"$JAVA_HOME/bin:$PATH\"\nexec " + command);
+        Version.setJava(builder.environment());
+        final Path output = place.resolve("output");
+        final Process process = builder.directory(place.toFile())
+                .redirectOutput(output.toFile())
+                .redirectError(place.resolve("errors").toFile())
+                .start();
+        try {
+            ProcessCluster.untilTrue("the first entry", () -> read(output).endsWith("\n") || !process.isAlive());
+            final long second = cluster.append("again");
+            ProcessCluster.untilTrue("the second entry", () -> read(output).endsWith("again\n") || !process.isAlive());
+
+            assertEquals(first + " hello\n" + second + " again\n", read(output), () -> read(place.resolve("errors")));
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String block(final String language, final String program) {
         final Matcher block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
                 .matcher(read(Version.ROOT.resolve("docs/develop/chronicle-queue.md")));
-        if (!block.find()) {
-            throw new AssertionError("no " + language + " on the page");
+        while (block.find()) {
+            if (block.group(1).contains(program)) {
+                return block.group(1);
+            }
         }
-        return block.group(1);
+        throw new AssertionError("no " + language + " for " + program + " on the page");
     }
 
     private static String read(final Path file) {
