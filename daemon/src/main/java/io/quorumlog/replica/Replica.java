@@ -65,6 +65,7 @@ public final class Replica implements ReplicaPort {
     private long markDeadlineNs = Long.MAX_VALUE;
     /** When the files must show the commit index, for tailers. New records do not postpone it. */
     private long commitMarkDeadlineNs = Long.MAX_VALUE;
+
     private long shutdownDeadlineNs = Long.MAX_VALUE;
 
     /**

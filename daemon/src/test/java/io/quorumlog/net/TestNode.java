@@ -95,16 +95,7 @@ public final class TestNode implements AutoCloseable {
                         .toArray());
         loop = new EventLoop(
                 new NetSettings(
-                        id,
-                        membership,
-                        byId::get,
-                        address,
-                        true,
-                        electionTimeoutNs,
-                        MAX_ENTRY_BYTES,
-                        true,
-                        false,
-                        tls),
+                        id, membership, byId::get, address, true, electionTimeoutNs, MAX_ENTRY_BYTES, true, false, tls),
                 ports,
                 () -> stoppedNs == RUNNING ? clock.nanoTime() : stoppedNs,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);
