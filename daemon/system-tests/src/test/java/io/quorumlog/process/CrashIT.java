@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Processes die at any moment; what was acknowledged stays. */
 final class CrashIT {
@@ -20,10 +20,10 @@ final class CrashIT {
     final ProcessCluster cluster = new ProcessCluster(3);
 
     @ParameterizedTest
-    @ValueSource(strings = {"fsync", "page-cache"})
+    @CsvSource({"mapped, fsync", "mapped, page-cache", "direct, fsync", "direct, page-cache"})
     @Tag("slow")
-    void killingAnyNodeUnderLoadLosesNothing(final String durability) {
-        cluster.setting("durability", durability);
+    void killingAnyNodeUnderLoadLosesNothing(final String mode, final String durability) {
+        cluster.setting("write-mode", mode).setting("durability", durability);
         cluster.startAll();
         final Random random = new Random(7);
         final SurgingLoad load = new SurgingLoad(cluster, 3, 0);

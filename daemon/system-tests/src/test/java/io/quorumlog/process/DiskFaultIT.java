@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Disks that are slow, hang, or fail, under running nodes. */
 @SuppressWarnings("try") // Faults last as long as their block.
@@ -87,8 +87,9 @@ final class DiskFaultIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aFlushThatFailsOnceEndsTheNodeWithALineAndIsNeverTriedAgain(final boolean isLeader) {
+    @CsvSource({"direct, true", "mapped, false"})
+    void aFlushThatFailsOnceEndsTheNodeWithALineAndIsNeverTriedAgain(final String mode, final boolean isLeader) {
+        cluster.setting("write-mode", mode);
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
         final AppendLoad load = AppendLoad.paced(cluster, 2);

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * System calls on the log's files, other than flushes ({@link DiskFaultIT}), that fail: those that make, lengthen, cut,
- * fill and read them. A node ends with one line that names file and error, and never by a signal; what can be done in
- * another way is. The others go on, and it comes back when the disk is well.
+ * System calls on the log's files that fail: those that make, lengthen, cut, fill and read them, and the flush after a
+ * roll ({@link DiskFaultIT} has the other flushes). A node ends with one line that names file and error, and never by a
+ * signal; what can be done in another way is. The others go on, and it comes back when the disk is well.
  */
 @SuppressWarnings("try") // Faults last as long as their block.
 @Tag("faults")
@@ -37,24 +37,26 @@ final class FailingCallsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "true, 'fallocate,pwrite64', EIO, cannot reserve \\d+ bytes: Input/output error",
-        "false, 'fallocate,pwrite64', ENOSPC, the log can't grow: No space left on device; .*",
-        "true, 'fallocate,pwrite64', EDQUOT, the log can't grow: Disk quota exceeded; .*",
-        "true, pwrite64, EIO, cannot be written at offset \\d+: Input/output error",
-        "false, pwrite64, ENOSPC, cannot be written at offset \\d+: No space left on device",
-        "false, ftruncate, EIO, cannot be initialized: Input/output error",
-        "true, openat, ENOSPC, the log can't grow: no inodes left .*",
+        "mapped, true, 'fallocate,pwrite64', EIO, cannot reserve \\d+ bytes: Input/output error",
+        "mapped, false, 'fallocate,pwrite64', ENOSPC, the log can't grow: No space left on device; .*",
+        "direct, true, 'fallocate,pwrite64', EDQUOT, the log can't grow: Disk quota exceeded; .*",
+        "direct, true, pwrite64, EIO, cannot be written at offset \\d+: Input/output error",
+        "direct, false, pwrite64, ENOSPC, cannot be written at offset \\d+: No space left on device",
+        "mapped, true, madvise, EFAULT, cannot be written at offset \\d+: its memory mapping faulted .*",
+        "mapped, false, fdatasync, EIO, flush failed: Input/output error",
+        "mapped, false, ftruncate, EIO, cannot be initialized: Input/output error",
+        "mapped, true, openat, ENOSPC, the log can't grow: no inodes left .*",
     })
     void aCallThatFailsEndsARunningNodeWithALine(
-            final boolean isLeader, final String calls, final String error, final String reason) {
+            final String mode, final boolean isLeader, final String calls, final String error, final String reason) {
+        cluster.setting("write-mode", mode);
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
         final AppendLoad load = AppendLoad.paced(cluster, 1);
         try (load) {
             load.awaitMore(50);
             final NodeProcess node = cluster.node(victim);
-            final Path[] files =
-                    reason.startsWith("cannot reserve") || reason.startsWith(NO_ROOM) ? nextFile(victim) : new Path[0];
+            final Path[] files = failingFiles(victim, calls, reason);
             try (SystemCallFaults disk = SystemCallFaults.inject(node, calls, "error=" + error, files)) {
                 new LargeAppends(cluster).appendUntil(FILE_MIB, () -> !node.isAlive());
                 assertEquals(1, node.awaitExit(), node::output);
@@ -67,6 +69,14 @@ final class FailingCallsIT {
 
         load.check(cluster.awaitEqualLogs());
         assertEquals(List.of(), Commands.filesBelow(cluster.dataDir(victim), "hs_err"));
+    }
+
+    /** The files on which the calls fail, or none for all files. */
+    private Path[] failingFiles(final int id, final String calls, final String reason) {
+        if (calls.equals("pwrite64")) { // Otherwise the write to FLUSHED might fail first.
+            return new Path[] {cluster.dataDir(id).resolve("19700101-000001R.cq4")};
+        }
+        return reason.startsWith("cannot reserve") || reason.startsWith(NO_ROOM) ? nextFile(id) : new Path[0];
     }
 
     /** By the name under which it is prepared, and by its own. */
@@ -128,10 +138,12 @@ final class FailingCallsIT {
         try (load) {
             load.awaitMore(50);
             cluster.kill(victim);
+            // The last fault spares the two writes of startup itself, so that it hits the first records.
+            cluster.setting(victim, "write-mode", "direct");
             final Path[] files =
                     Commands.filesBelow(cluster.dataDir(victim), LOG_FILES).toArray(Path[]::new);
             for (final String call :
-                    List.of("openat", "pread64", "ftruncate", "pwrite64", "fallocate,pwrite64:when=2+")) {
+                    List.of("openat", "pread64", "ftruncate", "pwrite64", "fallocate,pwrite64:when=3+")) {
                 cluster.node(victim).forgetOutput();
                 final String[] parts = call.split(":");
                 final String when = parts.length > 1 ? ":" + parts[1] : "";

@@ -31,8 +31,10 @@ final class FullDiskIT {
     final ProcessCluster cluster = new ProcessCluster(3);
 
     @ParameterizedTest
-    @CsvSource({"TMPFS, true", "EXT4, false", "EXT4, true", "XFS, true"})
-    void aNodeOnAFullDiskGivesWayAndComesBackWhenThereIsRoom(final TestDisk.Kind kind, final boolean isLeader) {
+    @CsvSource({"mapped, TMPFS, true", "direct, EXT4, false", "mapped, EXT4, true", "mapped, XFS, true"})
+    void aNodeOnAFullDiskGivesWayAndComesBackWhenThereIsRoom(
+            final String mode, final TestDisk.Kind kind, final boolean isLeader) {
+        cluster.setting("write-mode", mode);
         final int victim = 2;
         final TestDisk disk = cluster.mountDisk(victim, kind, DISK_MIB);
         cluster.startAll();

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The power fails under a node's disk: what was not flushed is gone, and what was acknowledged must not be. */
 @Tag("faults")
@@ -39,8 +38,9 @@ final class PowerLossIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fsync", "page-cache"})
-    void aNodeWhosePowerFailsComesBackAndHoldsWhatTheOthersHold(final String durability) {
+    @CsvSource({"direct, fsync", "mapped, page-cache"})
+    void aNodeWhosePowerFailsComesBackAndHoldsWhatTheOthersHold(final String mode, final String durability) {
+        cluster.setting("write-mode", mode);
         mountDisks();
         cluster.setting("durability", durability).startAll();
         final SurgingLoad load = new SurgingLoad(cluster, 1, 200);
@@ -70,8 +70,10 @@ final class PowerLossIT {
 
     /** Zeros are written ahead of the log, and the larger ones soon come to where those ended. */
     @ParameterizedTest
-    @CsvSource({"EXT4, 200", "EXT4, 5000", "XFS, 200", "XFS, 5000"})
-    void whenThePowerFailsEverywhereNothingAcknowledgedIsLost(final TestDisk.Kind kind, final int paddingBytes) {
+    @CsvSource({"mapped, EXT4, 200", "direct, EXT4, 5000", "direct, XFS, 200", "mapped, XFS, 5000"})
+    void whenThePowerFailsEverywhereNothingAcknowledgedIsLost(
+            final String mode, final TestDisk.Kind kind, final int paddingBytes) {
+        cluster.setting("write-mode", mode);
         mountDisks(kind);
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 3, paddingBytes);
@@ -93,8 +95,9 @@ final class PowerLossIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aNodeWhoseDiskGoesAwayEndsWithALine(final boolean isLeader) {
+    @CsvSource({"mapped, true", "direct, false"})
+    void aNodeWhoseDiskGoesAwayEndsWithALine(final String mode, final boolean isLeader) {
+        cluster.setting("write-mode", mode);
         mountDisks();
         final int leader = cluster.startAll();
         final int victim = isLeader ? leader : cluster.follower(leader);
@@ -126,9 +129,11 @@ final class PowerLossIT {
      * the second is gone when that disk's member comes back, so that what it stored is all there is.
      */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void whatWasAcknowledgedBeforeAFlushFailedOutlivesThePowerLossThatFollows(final boolean isLeader) {
+    @CsvSource({"mapped, true", "direct, false"})
+    void whatWasAcknowledgedBeforeAFlushFailedOutlivesThePowerLossThatFollows(
+            final String mode, final boolean isLeader) {
         SystemCallFaults.assumePossible();
+        cluster.setting("write-mode", mode);
         mountDisks();
         cluster.startAll();
         final int sick = 1;

@@ -41,6 +41,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
 
     private final int size;
     private final Map<String, String> settings = new LinkedHashMap<>();
+    private final Map<Integer, Map<String, String>> nodeSettings = new TreeMap<>();
     private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
     private final Map<Integer, TestDisk> disks = new TreeMap<>();
     private final Map<Integer, TestClock> clocks = new TreeMap<>();
@@ -64,6 +65,12 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     /** Gives all nodes started from now on a setting. */
     public ProcessCluster setting(final String name, final Object value) {
         settings.put(name, value.toString());
+        return this;
+    }
+
+    /** Gives one node, from its next start on, a setting that overrides the common one. */
+    public ProcessCluster setting(final int id, final String name, final Object value) {
+        nodeSettings.computeIfAbsent(id, first -> new LinkedHashMap<>()).put(name, value.toString());
         return this;
     }
 
@@ -111,6 +118,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         clocks.values().forEach(TestClock::close);
         clocks.clear();
         versions.clear();
+        nodeSettings.clear();
     }
 
     // Processes.
@@ -201,7 +209,9 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
                 clusterSetting(),
                 "--data-dir",
                 dataDir(id).toString()));
-        settings.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
+        final Map<String, String> all = new LinkedHashMap<>(settings);
+        all.putAll(nodeSettings.getOrDefault(id, Map.of()));
+        all.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
         return arguments;
     }
 

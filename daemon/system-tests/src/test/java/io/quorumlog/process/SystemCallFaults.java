@@ -16,11 +16,17 @@ import java.util.concurrent.TimeUnit;
  * started. Where strace is missing, or may not trace, the test is skipped.
  */
 public final class SystemCallFaults implements AutoCloseable {
-    /** All by which a node forces something to its disk. */
+    /** All by which a node forces something to its disk. It ignores errors of the last one. */
     public static final String FLUSHES = "fdatasync,fsync,msync,sync_file_range";
 
-    /** All by which it changes files, but for what Chronicle stores through its mapping when it begins one. */
+    /** All by which it changes files. With {@code write-mode=mapped}, records pass through none of them. */
     public static final String WRITES = "fallocate,ftruncate,pwrite64";
+
+    /**
+     * Makes pages writable before records are stored through the mapping. It may fail, but must not be delayed, because
+     * the event loop also calls it to release memory.
+     */
+    public static final String PAGE_FAULTS = "madvise";
 
     public static final String FLUSHES_AND_WRITES = FLUSHES + "," + WRITES;
 

@@ -16,6 +16,8 @@ final class DiskFaults {
     private static final int LEAST_DELAY_US = 10_000;
     private static final int MOST_DELAY_US = 1_000_000;
     private static final int STATUS_OF_DISK = 1;
+    /** Covers the records in both write modes. */
+    private static final String ALL_WRITES = SystemCallFaults.WRITES + "," + SystemCallFaults.PAGE_FAULTS;
 
     private final ProcessCluster cluster;
     private final Members members;
@@ -49,8 +51,7 @@ final class DiskFaults {
             case HANGING_DISK ->
                 trace(id, SystemCallFaults.FLUSHES_AND_WRITES, SystemCallFaults.HANGS, () -> members.release(id));
             case FAILED_FLUSH -> fail(fault, id, SystemCallFaults.FLUSHES, "error=EIO");
-            case FAILED_WRITE ->
-                fail(fault, id, SystemCallFaults.WRITES, random.nextBoolean() ? "error=EIO" : "error=ENOSPC");
+            case FAILED_WRITE -> fail(fault, id, ALL_WRITES, random.nextBoolean() ? "error=EIO" : "error=ENOSPC");
             case FROZEN_DISK -> freeze(id);
             case FULL_DISK -> fill(id);
             case LOST_DISK -> lose(id);

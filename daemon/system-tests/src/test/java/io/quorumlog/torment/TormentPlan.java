@@ -27,6 +27,9 @@ final class TormentPlan {
     final Random random;
 
     final boolean pageCache;
+    /** The member with {@code write-mode=direct}. The others use the mapping. */
+    final int directMember;
+
     final Set<Fault> faults = EnumSet.noneOf(Fault.class);
     /** Whether it is over as soon as each fault that is possible has been made. */
     final boolean isOverWhenEachWasMade;
@@ -74,6 +77,7 @@ final class TormentPlan {
         this.members = members;
         this.isOverWhenEachWasMade = isOverWhenEachWasMade;
         random = new Random(seed);
+        directMember = 1 + Math.floorMod(seed, members);
         pageCache = percent(pageCachePercent);
         for (final Fault fault : candidates) {
             if (percent(faultPercent)) {
@@ -153,6 +157,7 @@ final class TormentPlan {
     @Override
     public String toString() {
         return "seed=" + seed + " members=" + members + " durability=" + (pageCache ? "page-cache" : "fsync")
+                + " direct-member=" + directMember
                 + " fault-pause=" + faultPauseMs + "ms fault-length=" + faultLengthMs + "ms"
                 + (takesMajorities ? " takes-majorities" : "") + (wayMs > 0 ? " way=" + wayMs + "ms" : "")
                 + "\nfaults: " + faults + "\nraw clients: "

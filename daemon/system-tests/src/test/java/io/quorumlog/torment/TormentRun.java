@@ -57,6 +57,7 @@ final class TormentRun implements AutoCloseable {
         }
         cluster = open();
         cluster.setting("durability", plan.pageCache ? "page-cache" : "fsync");
+        cluster.setting(plan.directMember, "write-mode", "direct");
         equip(Fault.Need.TRACER, SystemCallFaults::assumePossible);
         equip(Fault.Need.DISK, this::mountDisks);
         equip(Fault.Need.CLOCK, this::giveClocks);

@@ -1,0 +1,131 @@
+package io.quorumlog.process;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.store.FileCycle;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Records enter their file through a memory mapping, which must neither crash the node nor fill its memory. */
+@Tag("faults")
+final class MappedWriteIT {
+    private static final String MARK = "payload/";
+    private static final String LARGE = MARK.repeat((1 << 20) / MARK.length() - 2);
+    private static final int MORE_THAN_A_FILE_MIB = 70;
+    private static final int APPENDED_MIB = 300;
+    private static final long MOST_RESIDENT_KIB = 150 << 10;
+    private static final int PAGE_BYTES = 4096;
+
+    @RegisterExtension
+    final ProcessCluster cluster = new ProcessCluster(1);
+
+    @ParameterizedTest
+    @CsvSource({"mapped, false", "direct, true"})
+    void onlyDirectModePassesPayloadsToWriteCalls(final String mode, final boolean isPassed) throws IOException {
+        SystemCallFaults.assumePossible();
+        final Path trace = cluster.directory().resolve("trace");
+        final List<String> strace = new ArrayList<>(List.of("strace", "-f", "-qq", "--seccomp-bpf", "-y", "-s", "256"));
+        strace.addAll(List.of("-o", trace.toString(), "-e", "trace=write,writev,pwrite64,pwritev,pwritev2"));
+        final NodeProcess tracer = cluster.setting("write-mode", mode).startUnder(strace, 1);
+        try (RespClient client = cluster.client(cluster.awaitLeader())) {
+            for (int i = 0; i < MORE_THAN_A_FILE_MIB; i++) {
+                append(client, LARGE);
+            }
+        }
+        tracer.handle().children().forEach(ProcessHandle::destroy);
+        assertEquals(0, tracer.awaitExit(), tracer::output);
+
+        final List<String> calls = Files.readAllLines(trace, ISO_8859_1);
+        assertTrue(calls.stream().anyMatch(call -> call.contains("/FLUSHED>")), "the trace names no files");
+        for (final Path file : List.of(file(1), file(2))) {
+            assertTrue(Files.readString(file, ISO_8859_1).contains(MARK), file::toString);
+            final String name = file.getFileName() + ">";
+            final boolean isFound = calls.stream().anyMatch(call -> call.contains(name) && call.contains(MARK));
+            assertEquals(isPassed, isFound, file::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fsync", "page-cache"})
+    void aTruncatedFileEndsTheNodeWithALine(final String durability) throws IOException {
+        cluster.setting("durability", durability).start(1);
+
+        truncateAndExpectAnError();
+    }
+
+    /** Before Linux 5.14, no system call can take the page fault, so the store itself raises SIGBUS. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fsync", "page-cache"})
+    void aStoreThatFaultsEndsTheNodeWithALine(final String durability) throws IOException {
+        SystemCallFaults.assumePossible();
+        cluster.setting("durability", durability);
+        cluster.startUnder(SystemCallFaults.prefix(SystemCallFaults.PAGE_FAULTS, "error=EINVAL"), 1);
+
+        final String line = truncateAndExpectAnError();
+
+        assertFalse(line.contains("another process has truncated it"), () -> "detected before the store: " + line);
+    }
+
+    @Test
+    void appendedPagesDoNotStayResident() {
+        try (RespClient client = cluster.client(cluster.withProductionFlags().startAll())) {
+            for (int mib = 1; mib <= APPENDED_MIB; mib++) {
+                append(client, LARGE);
+                final long residentKib = cluster.node(1).residentKib();
+                assertTrue(residentKib < MOST_RESIDENT_KIB, residentKib + " KiB resident after " + mib + " MiB");
+            }
+        }
+    }
+
+    /** Cuts the last pages of records off the running node's file, and returns the node's error line. */
+    private String truncateAndExpectAnError() throws IOException {
+        final NodeProcess node = cluster.node(1);
+        Object reply;
+        try (RespClient client = cluster.client(cluster.awaitLeader());
+                RandomAccessFile file = new RandomAccessFile(file(1).toFile(), "rw")) {
+            append(client, MARK.repeat(PAGE_BYTES));
+            final int end = Files.readString(file(1), ISO_8859_1).lastIndexOf(MARK);
+            file.setLength(end - end % PAGE_BYTES - PAGE_BYTES);
+            try {
+                reply = client.call("APPEND", "after");
+            } catch (final UncheckedIOException stopped) {
+                reply = stopped;
+            }
+        }
+
+        assertFalse(reply instanceof Long, "acknowledged: " + reply);
+        assertEquals(1, node.awaitExit(), node::output);
+        assertEquals(List.of(), Commands.filesBelow(cluster.directory(), "hs_err"));
+        final List<String> lines = node.endLines();
+        assertEquals(1, lines.size(), node::output);
+        assertTrue(lines.get(0).contains("Z ERROR "), lines.get(0));
+        assertTrue(lines.get(0).contains(file(1) + ": "), lines.get(0));
+        return lines.get(0);
+    }
+
+    /** Tries again if a stalled disk has made the node step down. A duplicate does no harm here. */
+    private void append(final RespClient client, final String payload) {
+        if (!(client.call("APPEND", payload) instanceof Long)) {
+            cluster.append(payload);
+        }
+    }
+
+    private Path file(final int number) {
+        return cluster.dataDir(1).resolve(FileCycle.fileName(number));
+    }
+}
