@@ -26,10 +26,19 @@ record LogStart(int file, boolean isReset) {
             first--;
         }
         final boolean resets = found.length > 0 && first >= oldestRead && resetsLog(files, found[first], stored);
-        while (!resets && first + 1 < found.length && !mayBeFirst(files, found[first], found[first + 1], stored)) {
+        while (!resets
+                && first + 1 < found.length
+                && (isEmpty(files, found[first]) || !mayBeFirst(files, found[first], found[first + 1], stored))) {
             first++;
         }
         return new LogStart(first, resets);
+    }
+
+    /** A Chronicle tailer in another process leaves an empty file if it opens one just as it is deleted. */
+    private static boolean isEmpty(final StoredFiles files, final int file) {
+        try (StoredFiles.Scan scan = files.scan(file)) {
+            return scan.next() == StoredFiles.Found.END;
+        }
     }
 
     /** Whether a file is the log's original first file or, according to the next header, has a {@code FILE_STATE}. */

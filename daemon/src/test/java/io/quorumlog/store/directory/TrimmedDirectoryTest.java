@@ -97,6 +97,33 @@ class TrimmedDirectoryTest {
         }
     }
 
+    @Test
+    void startDeletesATrimmedFileThatATailerHasRecreatedEmpty() throws IOException {
+        final List<String> entries = writeTrimmed();
+        for (int empty = 1; empty < FILES - 1; empty++) {
+            final Path left = copy();
+            for (int file = 1; file < FILES - 1; file++) {
+                delete(left, file);
+            }
+            Files.createFile(left.resolve(FileCycle.fileName(empty)));
+
+            try (TrimmedLog found = new TrimmedLog(left)) {
+                assertEquals(entries, found.entries(), "file " + empty);
+                assertArrayEquals(new int[] {FILES - 1, FILES}, numbers(left));
+            }
+        }
+    }
+
+    @Test
+    void emptyFirstFileThatIsNotTrimmedIsDamage() throws IOException {
+        try (TrimmedLog written = new TrimmedLog(directory).fillTo(FILES)) {
+            written.settle();
+        }
+        Files.write(directory.resolve(FileCycle.fileName(1)), new byte[0]);
+
+        assertThrows(DamagedLogException.class, () -> new TrimmedLog(directory));
+    }
+
     /** The damaged end was all that said that the log is trimmed. Still only that end is lost. */
     @Test
     void damageInALogThatBeginsLateIsSetAsideLikeAnyOther() throws IOException {
@@ -161,7 +188,7 @@ class TrimmedDirectoryTest {
                 final Path oldest = directory.resolve(FileCycle.fileName(1));
                 assertTrue(
                         !Files.exists(oldest) || Files.size(oldest) == 2 * OldFiles.STEP_BYTES,
-                        "what is cut has another name");
+                        "a file is never shortened");
                 try (TrimmedLog found = new TrimmedLog(copy())) {
                     assertEquals(entries, found.entries(), "after " + steps + " steps");
                 }
@@ -169,7 +196,7 @@ class TrimmedDirectoryTest {
             assertEquals(2 * (FILES - 2) + 1, steps);
             assertEquals(entries, written.entries());
             assertEquals(FILES - 1, numbers(directory)[0]);
-            assertEquals(List.of(), discarded());
+            assertEquals(List.of(), openThoughDeleted());
         }
     }
 
@@ -184,7 +211,7 @@ class TrimmedDirectoryTest {
             space.deleteSome(FILES * OldFiles.STEP_BYTES);
 
             assertEquals(FILES - 1, numbers(directory)[0]);
-            assertEquals(List.of(), discarded());
+            assertEquals(List.of(), openThoughDeleted());
         }
     }
 
@@ -192,13 +219,6 @@ class TrimmedDirectoryTest {
         try (RandomAccessFile longer =
                 new RandomAccessFile(directory.resolve(FileCycle.fileName(file)).toFile(), "rw")) {
             longer.setLength(2 * OldFiles.STEP_BYTES);
-        }
-    }
-
-    private List<Path> discarded() throws IOException {
-        try (Stream<Path> paths = Files.list(directory)) {
-            return paths.filter(path -> path.toString().endsWith(FileCycle.DISCARDED))
-                    .toList();
         }
     }
 
@@ -239,9 +259,10 @@ class TrimmedDirectoryTest {
             assertTrue(written.log.dropTrimmed(Long.MAX_VALUE));
 
             Awaitility.await()
-                    .until(() -> !failures.isEmpty()
-                            || numbers(directory)[0] == FILES - 1 && discarded().isEmpty());
+                    .until(() ->
+                            !failures.isEmpty() || !written.opened.records().isDeleting());
             assertEquals(List.of(), failures);
+            assertEquals(FILES - 1, numbers(directory)[0]);
             assertEquals(List.of(), openThoughDeleted());
             written.append();
             flusher.request(written.log.lastRecordSeq(), false);
@@ -262,7 +283,8 @@ class TrimmedDirectoryTest {
         assumeTrue(Files.isDirectory(descriptors), "only Linux tells");
         try (Stream<Path> open = Files.list(descriptors)) {
             return open.map(TrimmedDirectoryTest::target)
-                    .filter(path -> path.startsWith(directory.toString()) && path.endsWith(" (deleted)"))
+                    .filter(path ->
+                            path.startsWith(directory.toString()) && path.endsWith(FileCycle.SUFFIX + " (deleted)"))
                     .toList();
         }
     }
