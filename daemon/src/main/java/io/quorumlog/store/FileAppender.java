@@ -2,12 +2,14 @@ package io.quorumlog.store;
 
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
+import io.quorumlog.store.os.FileSpace;
 import io.quorumlog.store.os.IoErrors;
 import io.quorumlog.store.os.MappedPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.bytes.MappedBytes;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.impl.ExcerptContext;
@@ -65,13 +67,19 @@ final class FileAppender implements AutoCloseable {
             appender.singleThreadedCheckDisabled(true); // This class's lock makes it safe to use from several threads.
             final ZeroingPolicy zeroing = new ZeroingPolicy(directory, System::nanoTime);
             writePath = mode == WriteMode.MAPPED
-                    ? new MappedWritePath(source.buffer(), appender, zeroing)
+                    ? new MappedWritePath(source.buffer(), appender, tablePages(), zeroing)
                     : new DirectWritePath(source, zeroing);
             beginFile(end == 0 ? StoreFormat.FIRST_DOCUMENT : end);
             unlinkTable();
         } catch (final Throwable t) {
             CloseHelper.quietClose(queue);
             throw t;
+        }
+    }
+
+    private MappedPages tablePages() {
+        try (MappedBytes bytes = queue.metaStore().bytes()) { // The queue keeps the mapping.
+            return new MappedPages(bytes.addressForWrite(0), FileSpace.PAGE_BYTES);
         }
     }
 

@@ -268,7 +268,7 @@ public final class LogSpace {
         } else {
             final long most = Math.max(StoreLayout.FILE_BYTES, usedEnd + aheadBytes);
             final long reservedEnd = FileSpace.roundUp(Math.min(most, usedEnd + stepBytes()));
-            files.allocate(FileCycle.fileName(file), StoreFormat.minimumLength(usedEnd), reservedEnd);
+            files.allocate(FileCycle.fileName(file), files.length(FileCycle.fileName(file)), reservedEnd);
             reserved(file, reservedEnd, 0);
         }
     }

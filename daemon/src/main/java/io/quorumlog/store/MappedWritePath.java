@@ -32,6 +32,10 @@ final class MappedWritePath implements WritePath {
      */
     private static final int RELEASE_BYTES = 16 * 1024;
 
+    /** A page fault also maps neighboring pages, so each release goes back this far over earlier ones. */
+    private static final int FAULT_AROUND_BYTES = 2 * StoreLayout.MIB;
+
+    private final MappedPages table;
     private final UnsafeBuffer buffer;
     private final ExcerptAppender appender;
     private final PagePreparer preparer;
@@ -41,7 +45,16 @@ final class MappedWritePath implements WritePath {
     private MappedPages pages;
     private long releasedEnd;
 
-    MappedWritePath(final UnsafeBuffer buffer, final ExcerptAppender appender, final ZeroingPolicy zeroing) {
+    /** Offset of the last document, whose length Chronicle reads to find the end; 0 if it will read all of them. */
+    private int lastDocument;
+
+    /** @param table the mapping in which Chronicle takes its write lock */
+    MappedWritePath(
+            final UnsafeBuffer buffer,
+            final ExcerptAppender appender,
+            final MappedPages table,
+            final ZeroingPolicy zeroing) {
+        this.table = table;
         this.buffer = buffer;
         this.appender = appender;
         preparer = new PagePreparer(zeroing);
@@ -54,24 +67,27 @@ final class MappedWritePath implements WritePath {
         pages = newPages;
         mapping.wrap(pages.address(), StoreLayout.BLOCK_BYTES);
         releasedEnd = StoreFormat.FIRST_DOCUMENT;
+        lastDocument = 0;
         preparer.begin(file, pages);
     }
 
     @Override
     public void write(final int from, final int to) throws IOException {
         makeWritable(from, to);
+        final long firstRead = lastDocument;
         for (int document = from; document < to; ) {
             final int length = buffer.getInt(document, LITTLE_ENDIAN);
             final int offset = document + StoreFormat.DOCUMENT_HEADER_LENGTH;
             record.set(buffer.addressOffset() + offset, length);
             appender.writeBytes(record);
+            lastDocument = document;
             document = (int) StoreFormat.align((long) offset + length);
         }
         if (!isStored(from, to)) {
             throw new IOException("the file does not hold what was appended");
         }
         if (to - releasedEnd >= RELEASE_BYTES) {
-            pages.release(releasedEnd, to);
+            pages.release(Math.max(HEAD_BYTES, Math.min(releasedEnd, firstRead) - FAULT_AROUND_BYTES), to);
             releasedEnd = to;
         }
     }
@@ -89,10 +105,15 @@ final class MappedWritePath implements WritePath {
         makeWritable(end, end);
     }
 
-    /** Covers all that Chronicle touches: the head of the file, the records, and a few bytes after them. */
+    /** Covers all that Chronicle touches, including a few bytes after the records. */
     private void makeWritable(final int from, final int to) throws IOException {
         final int touchedEnd = to + StoreFormat.END_MARK_LENGTH;
-        if (pages.makeWritable(0, HEAD_BYTES) && pages.makeWritable(from, touchedEnd)) {
+        final int readEnd = lastDocument == 0 ? from : lastDocument + StoreFormat.DOCUMENT_HEADER_LENGTH;
+        final boolean isOnFirstPage = lastDocument / FileSpace.PAGE_BYTES == from / FileSpace.PAGE_BYTES;
+        if (table.makeWritable(0, FileSpace.PAGE_BYTES)
+                && pages.makeWritable(0, HEAD_BYTES)
+                && pages.makeWritable(from, touchedEnd)
+                && (isOnFirstPage || pages.makeReadable(lastDocument, readEnd))) {
             return;
         }
         // A page fault does not say why it failed, but a system call that rewrites a zero after the records does.

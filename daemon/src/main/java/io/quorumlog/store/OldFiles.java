@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import io.quorumlog.store.os.UnlinkedFile;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.CloseHelper;
 
 /**
@@ -28,7 +29,8 @@ public final class OldFiles {
     private volatile int deleteBefore;
 
     private volatile int next; // the next file to delete, set by the flush thread
-    private UnlinkedFile unlinked; // guarded by this: that file, once it is unlinked
+    private final ReentrantLock lock = new ReentrantLock();
+    private UnlinkedFile unlinked; // changed under the lock: that file, once it is unlinked
 
     /**
      * @param onDeleted measures the free space again
@@ -74,7 +76,7 @@ public final class OldFiles {
     }
 
     /** Whether a file still has its name. Flush thread only. */
-    synchronized boolean isLinked(final int file) {
+    boolean isLinked(final int file) {
         return file > next || file == next && unlinked == null;
     }
 
@@ -88,10 +90,20 @@ public final class OldFiles {
      *
      * @return false if there was nothing to do
      */
-    synchronized boolean deleteSome() {
+    boolean deleteSome() {
         if (!isDeletionDue()) {
             return false;
         }
+        lock.lock();
+        try {
+            step();
+        } finally {
+            lock.unlock();
+        }
+        return true;
+    }
+
+    private void step() {
         if (unlinked == null) {
             unlinked = UnlinkedFile.unlink(directory.resolve(FileCycle.fileName(next)), READABLE_BYTES);
             FileForce.forceDirectory(directory);
@@ -100,12 +112,17 @@ public final class OldFiles {
             onDeleted.run(); // before other threads can see that the deletion has finished
             next++;
         }
-        return true;
     }
 
-    /** Closes the file that is being deleted, which frees the rest of it. */
-    synchronized void abandon() {
-        CloseHelper.close(unlinked);
-        unlinked = null;
+    /** Closes the file that is being deleted, which frees the rest of it. Does not wait for a step that hangs. */
+    void abandon() {
+        if (lock.tryLock()) {
+            try {
+                CloseHelper.close(unlinked);
+                unlinked = null;
+            } finally {
+                lock.unlock();
+            }
+        }
     }
 }

@@ -16,6 +16,7 @@ import io.quorumlog.store.FlushMarker;
 import io.quorumlog.store.StoreFormat;
 import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -36,6 +37,7 @@ public final class DamageRepair {
     private static final String PREFIX = "damaged-";
     private static final String PARTIAL = ".partial";
     private static final String COPYING = ".copying";
+    private static final long WHOLE = Long.MAX_VALUE;
 
     private final Path directory;
     private final StoredFiles files;
@@ -121,10 +123,10 @@ public final class DamageRepair {
         if (Files.exists(target)) {
             return;
         }
-        copy(file, Long.MAX_VALUE, target);
+        copy(file, WHOLE, target);
     }
 
-    /** Atomically replaces {@code target} with the first {@code length} bytes of a file. */
+    /** Atomically replaces {@code target} with the first {@code length} bytes of a file, padded for tailers. */
     private void copy(final int file, final long length, final Path target) throws IOException {
         final Path unfinished = repairDirectory.resolve(FileCycle.fileName(file) + COPYING);
         try {
@@ -133,6 +135,9 @@ public final class DamageRepair {
                 final long size = Math.min(length, from.size());
                 for (long done = 0; done < size; ) {
                     done += from.transferTo(done, size - done, to);
+                }
+                if (length != WHOLE) {
+                    to.write(ByteBuffer.allocate(1), StoreFormat.minimumLength(length) - 1);
                 }
                 to.force(true);
             }

@@ -421,7 +421,8 @@ public final class LogDirectory implements AutoCloseable {
 
     private static void prepareForAppending(final Path path, final long end) {
         try (FileChannel channel = FileChannel.open(path, READ, WRITE)) {
-            final long length = StoreFormat.minimumLength(end);
+            // No new page is needed here, because a full disk has room only after trimmed files are deleted.
+            final long length = Math.max(end, Math.min(channel.size(), StoreFormat.minimumLength(end)));
             channel.truncate(length);
             // Also removes the end mark, which is present if the process died before it started the next file.
             writeFully(channel, ByteBuffer.allocate((int) (length - end)), end);

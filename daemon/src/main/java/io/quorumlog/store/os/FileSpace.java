@@ -130,6 +130,15 @@ public final class FileSpace {
         }
     }
 
+    public long length(final String name) {
+        final Path path = directory.resolve(name);
+        try {
+            return Files.size(path);
+        } catch (final IOException e) {
+            throw new StorageException(path + ": cannot be read: " + IoErrors.of(e), e);
+        }
+    }
+
     /** Deletes a file if it exists. */
     public void delete(final String name) {
         final Path path = directory.resolve(name);

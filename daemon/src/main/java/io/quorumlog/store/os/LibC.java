@@ -29,6 +29,7 @@ public final class LibC {
     static final int POSIX_FADV_DONTNEED = 4;
     static final int MADV_RANDOM = 1;
     public static final int MADV_DONTNEED = 4;
+    static final int MADV_POPULATE_READ = 22;
     static final int MADV_POPULATE_WRITE = 23;
     private static final int MS_SYNC = 4;
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;

@@ -27,8 +27,17 @@ public final class MappedPages {
      * @return false if a store to the range would raise SIGBUS
      */
     public boolean makeWritable(final long from, final long to) {
+        return populate(from, to, LibC.MADV_POPULATE_WRITE);
+    }
+
+    /** Like {@link #makeWritable}, for loads. */
+    public boolean makeReadable(final long from, final long to) {
+        return populate(from, to, LibC.MADV_POPULATE_READ);
+    }
+
+    private boolean populate(final long from, final long to, final int advice) {
         final long start = LibC.pageStart(from);
-        return !CAN_POPULATE || LibC.madvise(address + start, to - start, LibC.MADV_POPULATE_WRITE);
+        return !CAN_POPULATE || LibC.madvise(address + start, to - start, advice);
     }
 
     /** Removes a range from the process's resident memory. Its data stays in the page cache, flushed or not. */

@@ -33,15 +33,22 @@ public final class UnlinkedFile implements AutoCloseable {
     public static UnlinkedFile unlink(final Path path, final long keptBytes) {
         final int descriptor = LibC.open(path, LibC.O_RDWR);
         try {
-            final boolean isOnlyName = !Files.isSymbolicLink(path) && (int) Files.getAttribute(path, "unix:nlink") == 1;
-            final long end = isOnlyName && descriptor >= 0 ? LibC.pageStart(Files.size(path) - keptBytes) : 0;
+            final long end = LibC.pageStart(Files.size(path) - keptBytes);
             Files.delete(path);
-            return new UnlinkedFile(descriptor, end);
+            return new UnlinkedFile(descriptor, hasNoName(descriptor) ? end : 0);
         } catch (final NoSuchFileException e) {
             return new UnlinkedFile(descriptor, 0);
         } catch (final IOException e) {
             new UnlinkedFile(descriptor, 0).close();
             throw new StorageException(path + ": cannot be deleted: " + IoErrors.of(e), e);
+        }
+    }
+
+    private static boolean hasNoName(final int descriptor) {
+        try {
+            return (int) Files.getAttribute(Path.of("/proc/self/fd/" + descriptor), "unix:nlink") == 0;
+        } catch (final IOException notKnown) {
+            return false;
         }
     }
 

@@ -71,7 +71,7 @@ public final class CommittedTailer implements AutoCloseable {
         for (int i = 0; i < ATTEMPTS; i++) {
             try {
                 return read();
-            } catch (final FileChangedException e) {
+            } catch (final FileChangedException | InternalError e) { // The JVM reports SIGBUS as an InternalError.
                 release();
             } catch (final RuntimeException e) {
                 release();

@@ -34,8 +34,7 @@ final class FileTailer implements AutoCloseable {
 
     /**
      * Shows Chronicle a temporary directory with only a link to the file. In the node's directory, even a read-only
-     * queue locks the metadata file, trusts the list of files in it, and re-creates a file that is deleted while it is
-     * being opened.
+     * queue re-creates a file that is deleted while it is being opened.
      */
     static FileTailer open(final LogFile file) throws FileChangedException {
         try {
