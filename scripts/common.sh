@@ -111,6 +111,7 @@ use_utf8() {
 build_tests=-Dmaven.test.skip=true
 product_modules=client/cli,daemon
 test_module=
+build_profile=
 build() {
     modules=$product_modules${test_module:+,$test_module}
     for jar in "$@"; do
@@ -118,7 +119,7 @@ build() {
     done
     printf '%s\n' "building (the first time, Maven downloads what it needs) ..." >&2
     # Maven's own output is of use only where it fails, and then it must not hide in what we print.
-    (cd "$root" && mvn -B -q -Dstyle.color=never package "$build_tests" -pl "$modules" -am) >&2 || die 1 "the build failed; see Maven's output above"
+    (cd "$root" && mvn -B -q -Dstyle.color=never package "$build_tests" ${build_profile:+"-P$build_profile"} -pl "$modules" -am) >&2 || die 1 "the build failed; see Maven's output above"
 }
 
 # Builds if one of these is not there.
@@ -183,6 +184,16 @@ build_test_program_if_stale() {
         build
         touch "$main"
     fi
+}
+
+# Builds if the comparison with Kafka and Redis has not been built since a source changed. Only this build downloads Kafka.
+compare_jar=$root/bench/compare/target/compare.jar
+build_compare_if_stale() {
+    build_profile=compare
+    test_module=bench/compare
+    build_if_stale "$daemon_jar" "$bench_jar" "$compare_jar"
+    # Another command may have rebuilt the benchmarks, of which the comparison has its own copy.
+    if is_stale "$compare_jar" "$bench_jar"; then build; fi
 }
 
 # Builds if the torment, which is among the tests' classes, or what it torments has not been built since a source changed.

@@ -2,7 +2,6 @@ package io.quorumlog.bench;
 
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.FreePorts;
-import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,36 +11,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * A cluster of real processes on this machine, started by {@code scripts/node} on free ports, ids 1 to n. Its data is
  * in a new directory below the one in the system property {@code quorumlog.bench.dir} ({@code data/bench} of the
- * clone), which should be on the disk that is to be measured. {@link ProcessGuard} ends the processes and deletes the
+ * clone), which should be on the disk that is to be measured. {@link ProcessGroup} ends the processes and deletes the
  * data when this JVM ends.
  *
- * <p>One thread. Each wait gives up after {@value #PATIENCE_S} s.
+ * <p>One thread.
  */
 final class LocalCluster implements AutoCloseable {
-    private static final int PATIENCE_S = 60;
-    private static final int PAUSE_MS = 20;
-    private static final int LOG_LINES = 20;
-
     private final Path clone;
-    private final Path directory;
-    private final ProcessGuard guard;
+    private final ProcessGroup processes;
     private final List<String> settings;
     private final List<InetSocketAddress> addresses = new ArrayList<>();
-    private final Map<Integer, NodeProcess> processes = new TreeMap<>();
     private final StringBuilder members = new StringBuilder();
 
     private LocalCluster(final Path clone, final int size, final List<String> settings) throws IOException {
         this.clone = clone;
         this.settings = settings;
-        directory = newDirectory("cluster");
-        guard = new ProcessGuard(directory);
+        processes = new ProcessGroup("cluster");
         final int firstPort = FreePorts.nextRun(2 * size);
         for (int id = 1; id <= size; id++) {
             final int clientPort = firstPort + id - 1;
@@ -134,7 +123,7 @@ final class LocalCluster implements AutoCloseable {
     /** Waits for a leader that commits, and until all members have its whole log. Returns the leader's id. */
     int awaitLeader() {
         final int[] leader = new int[1];
-        await("a leader and all members up to date", () -> {
+        processes.await("a leader and all members up to date", () -> {
             final InetSocketAddress found = NodeQuery.findLeader(addresses);
             leader[0] = addresses.indexOf(found) + 1;
             return found != null && areAllUpToDate(NodeQuery.status(found), leader[0]);
@@ -144,7 +133,9 @@ final class LocalCluster implements AutoCloseable {
 
     /** Waits until a member answers STATUS. */
     void awaitAnswer(final int id) {
-        await("an answer from node " + id, () -> !NodeQuery.status(address(id)).isEmpty());
+        processes.await(
+                "an answer from node " + id,
+                () -> !NodeQuery.status(address(id)).isEmpty());
     }
 
     private boolean areAllUpToDate(final Map<String, String> status, final int leader) {
@@ -157,26 +148,6 @@ final class LocalCluster implements AutoCloseable {
         return true;
     }
 
-    private void await(final String what, final BooleanSupplier condition) {
-        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new IllegalStateException(what + ": not within " + PATIENCE_S + " s\n" + logTails());
-            }
-            processes.forEach((id, process) -> {
-                if (!process.isAlive()) {
-                    throw new IllegalStateException("node " + id + " has ended\n" + logTails());
-                }
-            });
-            try {
-                Thread.sleep(PAUSE_MS);
-            } catch (final InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(what + ": interrupted", e);
-            }
-        }
-    }
-
     // Processes.
 
     /** Starts a member on what its directory holds; does not wait. */
@@ -187,13 +158,9 @@ final class LocalCluster implements AutoCloseable {
                 "--cluster=" + members,
                 "--data-dir=" + dataDirectory(id)));
         command.addAll(settings);
-        final ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile(id).toFile()))
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
+        final ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
-        processes.put(id, NodeProcess.start(logFile(id), builder));
-        guard.watch(processes.values().stream().map(NodeProcess::handle).toList());
+        processes.start(id, builder);
     }
 
     ProcessHandle process(final int id) {
@@ -237,23 +204,12 @@ final class LocalCluster implements AutoCloseable {
     }
 
     Path dataDirectory(final int id) {
-        return directory.resolve("node-" + id);
-    }
-
-    private Path logFile(final int id) {
-        return directory.resolve("node-" + id + ".log");
-    }
-
-    private String logTails() {
-        final StringBuilder tails = new StringBuilder();
-        processes.forEach((id, node) ->
-                tails.append("---- last output of node " + id + "\n" + node.outputTail(LOG_LINES) + "\n"));
-        return tails.toString();
+        return processes.directory().resolve("node-" + id);
     }
 
     /** Ends all members, paused ones too, and deletes what they wrote. */
     @Override
     public void close() {
-        guard.close();
+        processes.close();
     }
 }

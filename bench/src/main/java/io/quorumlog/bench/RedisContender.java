@@ -32,15 +32,7 @@ final class RedisContender implements Contender {
         output = directory.resolve("output");
         guard = new ProcessGuard(directory);
         try {
-            final Path settings = Files.writeString(directory.resolve("redis.conf"), """
-                    bind %s
-                    port %s
-                    save ""
-                    appendonly yes
-                    appendfsync always
-                    auto-aof-rewrite-percentage 0
-                    """.formatted(
-                            address.getAddress().getHostAddress(), address.getPort()));
+            final Path settings = Files.writeString(directory.resolve("redis.conf"), settings(address));
             process = new ProcessBuilder(program, settings.toString(), "--dir", directory.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
@@ -50,6 +42,18 @@ final class RedisContender implements Contender {
             throw e;
         }
         guard.watch(List.of(process.toHandle()));
+    }
+
+    /** Returns the configuration file of a server that flushes each entry. */
+    static String settings(final InetSocketAddress address) {
+        return """
+                bind %s
+                port %s
+                save ""
+                appendonly yes
+                appendfsync always
+                auto-aof-rewrite-percentage 0
+                """.formatted(address.getAddress().getHostAddress(), address.getPort());
     }
 
     @Override

@@ -222,9 +222,7 @@ final class ReportTables {
         for (int round = 0; round < rounds; round++) {
             values[round] = measurement.run();
         }
-        Arrays.sort(values);
-        final double median = Series.median(Arrays.stream(values));
-        return String.format(Locale.ROOT, "%,.0f (%,.0f to %,.0f)", median, values[0], values[rounds - 1]);
+        return Series.medianAndRange("%,.0f", Arrays.stream(values));
     }
 
     private static void header(final String... titles) {

@@ -27,16 +27,28 @@ final class Series {
 
     /** A figure by that of another series in the same round: the median, the least and the greatest. */
     String ratioTo(final Series other, final ToDoubleFunction<LoadResult> figure) {
-        final double[] ratios = IntStream.range(0, rounds.size())
-                .mapToDouble(i -> figure.applyAsDouble(rounds.get(i)) / figure.applyAsDouble(other.rounds.get(i)))
-                .sorted()
-                .toArray();
+        return ratio(values(figure), other.values(figure));
+    }
+
+    private List<Double> values(final ToDoubleFunction<LoadResult> figure) {
+        return rounds.stream().map(figure::applyAsDouble).toList();
+    }
+
+    /** Divides the values of the same round, and returns the median ratio with its range. */
+    static String ratio(final List<Double> dividends, final List<Double> divisors) {
+        return medianAndRange(
+                "%.2f", IntStream.range(0, dividends.size()).mapToDouble(i -> dividends.get(i) / divisors.get(i)));
+    }
+
+    /** Formats the median, the minimum and the maximum, each with the given format. */
+    static String medianAndRange(final String format, final DoubleStream values) {
+        final double[] sorted = values.sorted().toArray();
         return String.format(
                 Locale.ROOT,
-                "%.2f (%.2f to %.2f)",
-                median(DoubleStream.of(ratios)),
-                ratios[0],
-                ratios[ratios.length - 1]);
+                format + " (" + format + " to " + format + ")",
+                median(DoubleStream.of(sorted)),
+                sorted[0],
+                sorted[sorted.length - 1]);
     }
 
     double median(final ToDoubleFunction<LoadResult> figure) {

@@ -31,7 +31,7 @@ final class BenchIT extends BenchScript {
 
         assertEquals(0, help.status(), help.output());
         for (final String command :
-                List.of("commit", "election", "read", "micro", "load", "catch-up", "clients", "report")) {
+                List.of("commit", "election", "read", "micro", "load", "catch-up", "clients", "report", "compare")) {
             assertTrue(help.output().contains("scripts/bench " + command), help.output());
         }
         assertEquals(help, run());

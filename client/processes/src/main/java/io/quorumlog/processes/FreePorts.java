@@ -1,6 +1,7 @@
 package io.quorumlog.processes;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
@@ -27,7 +28,7 @@ public final class FreePorts {
         final int any = ThreadLocalRandom.current().nextInt(RANGES);
         for (int i = 0; i < RANGES; i++) {
             try {
-                return new ServerSocket(LOWEST + (any + i) % RANGES * RANGE);
+                return new ServerSocket(LOWEST + (any + i) % RANGES * RANGE, 1, InetAddress.getLoopbackAddress());
             } catch (final IOException taken) {
                 // the next one
             }

@@ -1,0 +1,63 @@
+package io.quorumlog.bench;
+
+import io.quorumlog.client.QuorumLogClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** quorumlog with its default settings and its Java client. */
+final class ComparedQuorumLog implements ComparedCluster {
+    static final String NAME = "quorumlog";
+    static final String CONFIGURATION = """
+            quorumlog
+              nodes:    the defaults, with durability=fsync
+              client:   QuorumLogClient.appendAsync, with the defaults
+              failover: the default election timeout of 300 ms; a closed connection starts the election earlier
+            """;
+
+    private final LocalCluster cluster = LocalCluster.launch(NODES);
+
+    @Override
+    public List<String> logs() {
+        return List.of(NAME);
+    }
+
+    @Override
+    public int awaitLeader(final String log) {
+        return cluster.awaitLeader();
+    }
+
+    @Override
+    public Client connect(final String log) {
+        final QuorumLogClient client = QuorumLogClient.connect(cluster.addresses().stream()
+                .map(address -> "127.0.0.1:" + address.getPort())
+                .collect(Collectors.joining(",")));
+        return new Client() {
+            @Override
+            public CompletableFuture<?> append(final byte[] payload) {
+                return client.appendAsync(payload);
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        };
+    }
+
+    @Override
+    public ProcessHandle process(final int id) {
+        return cluster.process(id);
+    }
+
+    @Override
+    public void restart(final int id) throws IOException {
+        cluster.restart(id);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
