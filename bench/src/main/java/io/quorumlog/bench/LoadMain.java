@@ -146,7 +146,7 @@ final class LoadMain implements Callable<Integer> {
                 return load.run(pace.rate, warmUpNs, measureNs);
             }
         }
-        final InetSocketAddress leader = NodeQuery.findLeader(members, access);
+        final InetSocketAddress leader = NodeQuery.findLeaderPatiently(members, access);
         if (leader == null) {
             throw new IOException("none of " + members + " is the leader");
         }

@@ -21,6 +21,9 @@ import java.util.Map;
  * <p>One thread.
  */
 final class LocalCluster implements AutoCloseable {
+    /** Other settings in the environment, such as addresses or TLS, would break a benchmark. */
+    private static final List<String> INHERITED = List.of("QUORUMLOG_WRITE_MODE", "QUORUMLOG_ELECTION_TIMEOUT_MS");
+
     private final Path clone;
     private final ProcessGroup processes;
     private final List<String> settings;
@@ -159,7 +162,7 @@ final class LocalCluster implements AutoCloseable {
                 "--data-dir=" + dataDirectory(id)));
         command.addAll(settings);
         final ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
+        builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_") && !INHERITED.contains(name));
         processes.start(id, builder);
     }
 

@@ -73,10 +73,21 @@ final class NodeQuery implements AutoCloseable {
      * @throws IOException if none is found, and a member refuses to say more to us
      */
     static InetSocketAddress findLeader(final List<InetSocketAddress> members, final Access access) throws IOException {
+        return findLeader(members, access, PROBE_TIMEOUT_NS);
+    }
+
+    /** The same for a first contact, which may include the first TLS handshake of a cold JVM. */
+    static InetSocketAddress findLeaderPatiently(final List<InetSocketAddress> members, final Access access)
+            throws IOException {
+        return findLeader(members, access, TIMEOUT_NS);
+    }
+
+    private static InetSocketAddress findLeader(
+            final List<InetSocketAddress> members, final Access access, final long timeoutNs) throws IOException {
         IOException refusal = null;
         for (final InetSocketAddress member : members) {
-            try (NodeQuery query = new NodeQuery(member, access, PROBE_TIMEOUT_NS)) {
-                query.connection.greet(System.nanoTime() + PROBE_TIMEOUT_NS);
+            try (NodeQuery query = new NodeQuery(member, access, timeoutNs)) {
+                query.connection.greet(System.nanoTime() + timeoutNs);
                 query.send("LAST");
                 if (query.receive() instanceof Reply.Number) {
                     return member;
