@@ -40,8 +40,8 @@
     <!-- The tags that only -Pfull runs. faults: real faults of disks, networks and machines, some of which need root. -->
     <excludedGroups>slow,faults</excludedGroups>
     <skipTests>false</skipTests>
-    <!-- More than two cores have, because most tests wait: for timeouts, elections, disks, processes that start. -->
-    <test.forks>3</test.forks>
+    <!-- One per core. With more, stalls cause unplanned elections and timeouts. -->
+    <test.forks>2</test.forks>
     <!-- With -Dtest or -Dit.test, the other modules have no test of that name. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
