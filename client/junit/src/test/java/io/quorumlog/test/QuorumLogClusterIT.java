@@ -47,7 +47,8 @@ final class QuorumLogClusterIT {
             final int killed = cluster.killLeader();
 
             assertArrayEquals(
-                    "order 17".getBytes(UTF_8), log.read(index, 1, PATIENCE).get(0).payload());
+                    "order 17".getBytes(UTF_8),
+                    log.read(index, 1, PATIENCE).get(0).payload());
             assertNotEquals(killed, cluster.leader());
         }
     }

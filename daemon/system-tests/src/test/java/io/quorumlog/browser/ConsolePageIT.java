@@ -135,8 +135,7 @@ final class ConsolePageIT {
         assertThat(newest.locator(".yes")).hasCount(3);
         assertThat(message).hasValue("");
         assertEquals("hello", text(client.read(client.last(), 1).get(0).payload()));
-        assertThat(page)
-                .hasTitle(Pattern.compile("^Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog$"));
+        assertThat(page).hasTitle(Pattern.compile("^Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog$"));
         picture("desktop.png");
     }
 

@@ -57,7 +57,9 @@ final class ClusterIT {
         final String matched = ",match_index=" + cluster.append("before") + ",";
         ProcessCluster.untilTrue(
                 "the target to acknowledge the entry",
-                () -> cluster.status(leader).getOrDefault("member_" + target, "").contains(matched));
+                () -> cluster.status(leader)
+                        .getOrDefault("member_" + target, "")
+                        .contains(matched));
         try (RespClient client = cluster.client(leader)) {
             assertInstanceOf(RespClient.Failure.class, client.call("TRANSFER", 9));
             assertEquals("OK", client.call("TRANSFER", target));

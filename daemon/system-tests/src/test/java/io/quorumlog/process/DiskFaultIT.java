@@ -64,7 +64,8 @@ final class DiskFaultIT {
                     cluster.node(leader), SystemCallFaults.FLUSHES_AND_WRITES, SystemCallFaults.HANGS)) {
                 final long hangsSinceNs = System.nanoTime();
                 ProcessCluster.untilTrue(
-                        "the leader to leave office", () -> !List.of("leader", "silent").contains(role(leader)));
+                        "the leader to leave office",
+                        () -> !List.of("leader", "silent").contains(role(leader)));
                 final long tookMs = (System.nanoTime() - hangsSinceNs) / 1_000_000;
                 assertTrue(tookMs > 5 * ELECTION_TIMEOUT_MS, "left office after " + tookMs + " ms");
                 final long elections = cluster.figure(leader, "elections_total");

@@ -303,7 +303,9 @@ final class UpgradeIT {
                         version.script("client", List.of("--servers", servers, "--timeout", "60")),
                         version + " client");
                 ClientProcess tail = client(
-                        version.script("client", List.of("--servers", servers, "--timeout", "60", "tail", Long.toString(from))),
+                        version.script(
+                                "client",
+                                List.of("--servers", servers, "--timeout", "60", "tail", Long.toString(from))),
                         version + " tail");
                 ClientProcess library = client(program, version + " library")) {
             assertEquals(EveryCallOf64285a0.READY, library.awaitLine(1), library::toString);

@@ -39,7 +39,10 @@ class WebConsoleTest {
     }
 
     private QuorumLogClient client(Duration timeout) {
-        return QuorumLogClient.builder().servers(node.address()).timeout(timeout).build();
+        return QuorumLogClient.builder()
+                .servers(node.address())
+                .timeout(timeout)
+                .build();
     }
 
     private WebConsole console(QuorumLogClient through) throws IOException {
