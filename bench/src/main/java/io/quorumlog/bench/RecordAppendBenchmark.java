@@ -17,9 +17,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What it costs a leader to write one entry into its log: header, checksum and payload into memory, then all of them
- * into the file, and the index. Each shot appends the same number of entries, so that a run needs a bounded amount of
- * disk space.
+ * What it costs a leader's event loop to append one entry: header, checksum and payload into the write buffer, and the
+ * index. Another thread writes the file meanwhile. Each shot appends the same number of entries, so that a run needs a
+ * bounded amount of disk space.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SingleShotTime)
