@@ -75,7 +75,7 @@ enum SourceDefect implements KnownMistake {
     COPY_THAT_A_MAJORITY_ELECTS(
             "30",
             "a member whose disk was replaced by an older copy leads with the votes of a majority",
-            60,
+            242,
             100,
             Set.of("LeaderCompleteness", "CommitNeedsMajority", "ElectionSafety", Frames.OWN_CHECK),
             "raft/BlankState.java",
@@ -84,7 +84,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
-            880,
+            293,
             100,
             Set.of("Liveness", "Succession"),
             "raft/MemberTimeouts.java",
@@ -93,7 +93,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_READS_BEFORE_IT_COMMITS(
             "15",
             "a new leader answers reads before it knows what is committed",
-            438,
+            89,
             100,
             Set.of("LastIsLinearizable", "ToldTruth", "ReadsSeeWhatWasTold"),
             "raft/Leader.java",
@@ -202,7 +202,7 @@ enum SourceDefect implements KnownMistake {
     FILE_DELETED_BEFORE_THE_NEXT_HAS_ITS_STATE(
             "42",
             "trimmed files are deleted before the next one says on the disk what was before it",
-            230,
+            582,
             300,
             Set.of("FlushedIsKept", "MonotoneState", Frames.OWN_CHECK),
             "log/ReplicaLog.java",
@@ -256,7 +256,7 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_FORGETS_SETTINGS_AT_A_RESTART(
             "",
             "after a restart, a member assumes that the others have its own settings",
-            854,
+            550,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/PeerSettings.java",
@@ -265,7 +265,7 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_SKIPS_UNKNOWN_MEMBERS(
             "",
             "a leader trims although it has never learned the settings of a member",
-            268,
+            162,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/Retention.java",
