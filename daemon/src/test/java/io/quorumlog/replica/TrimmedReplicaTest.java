@@ -99,6 +99,25 @@ class TrimmedReplicaTest {
         return status.substring(from, status.indexOf("\r\n", from));
     }
 
+    /** A reader of the files depends on this. Each append postpones the mark of an idle log. */
+    @Test
+    void commitIndexReachesTheFilesWhileAppendsKeepComing() {
+        start(Level.NEWEST);
+        final long before = log.lastIndex();
+
+        for (int i = 0; i < 5; i++) {
+            client.send("APPEND x");
+            replica.sendPending();
+            nowNs -= HEARTBEAT_NS / 2; // Half a turn passes, which is less than the log must be idle for a mark.
+            turns(1);
+        }
+
+        final NodeIdentity identity = new NodeIdentity(1, Membership.of(1));
+        final long written =
+                Recovery.recover(stream.storedFiles(), identity).takeState().commitIndex();
+        assertTrue(written > before, "commit index " + written + " in the files");
+    }
+
     @Test
     void lastAndConditionsHoldAsIfNothingHadBeenTrimmed() {
         start(Level.NEWEST);
