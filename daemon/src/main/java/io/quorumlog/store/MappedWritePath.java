@@ -3,6 +3,7 @@ package io.quorumlog.store;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.FreezeGate;
 import io.quorumlog.store.os.MappedPages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
 import net.openhft.chronicle.queue.ExcerptAppender;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,6 +45,7 @@ final class MappedWritePath implements WritePath {
     private final UnsafeBuffer mapping = new UnsafeBuffer(0, 0);
     private Path file;
     private MappedPages pages;
+    private FreezeGate gate;
     private long releasedEnd;
 
     /** Offset of the last document, whose length Chronicle reads to find the end; 0 if it will read all of them. */
@@ -63,12 +66,14 @@ final class MappedWritePath implements WritePath {
 
     @Override
     public void begin(final Path newFile, final MappedPages newPages) {
+        CloseHelper.close(gate);
+        gate = new FreezeGate(newFile);
         file = newFile;
         pages = newPages;
         mapping.wrap(pages.address(), StoreLayout.BLOCK_BYTES);
         releasedEnd = StoreFormat.FIRST_DOCUMENT;
         lastDocument = 0;
-        preparer.begin(file, pages);
+        preparer.begin(file, pages, gate);
     }
 
     @Override
@@ -110,6 +115,7 @@ final class MappedWritePath implements WritePath {
         final int touchedEnd = to + StoreFormat.END_MARK_LENGTH;
         final int readEnd = lastDocument == 0 ? from : lastDocument + StoreFormat.DOCUMENT_HEADER_LENGTH;
         final boolean isOnFirstPage = lastDocument / FileSpace.PAGE_BYTES == from / FileSpace.PAGE_BYTES;
+        gate.pass();
         if (table.makeWritable(0, FileSpace.PAGE_BYTES)
                 && pages.makeWritable(0, HEAD_BYTES)
                 && pages.makeWritable(from, touchedEnd)
@@ -138,6 +144,6 @@ final class MappedWritePath implements WritePath {
 
     @Override
     public void close() {
-        preparer.close();
+        CloseHelper.closeAll(preparer, gate);
     }
 }

@@ -5,6 +5,7 @@ import static io.quorumlog.store.ZeroingPolicy.PORTION_BYTES;
 
 import io.quorumlog.store.os.AdvisedFile;
 import io.quorumlog.store.os.FileSpace;
+import io.quorumlog.store.os.FreezeGate;
 import io.quorumlog.store.os.MappedPages;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -17,6 +18,7 @@ final class PagePreparer implements AutoCloseable {
     private final ZeroingPolicy zeroing;
     private AdvisedFile file;
     private MappedPages pages;
+    private FreezeGate gate;
     private long end;
 
     PagePreparer(final ZeroingPolicy zeroing) {
@@ -24,10 +26,11 @@ final class PagePreparer implements AutoCloseable {
     }
 
     /** Switches to another file. */
-    void begin(final Path path, final MappedPages mapped) {
+    void begin(final Path path, final MappedPages mapped, final FreezeGate fileGate) {
         close();
         file = new AdvisedFile(path);
         pages = mapped;
+        gate = fileGate;
         end = 0;
         zeroing.onNewFile();
     }
@@ -46,6 +49,7 @@ final class PagePreparer implements AutoCloseable {
             return;
         }
         file.willNeed(from, length); // allocates small pages, in one call
+        gate.pass();
         pages.makeWritable(from, from + length); // The write that needs these pages reports a failure.
         end = from + length;
         if (isFlushAwaited && zeroing.allows(batchBytes, used)) {

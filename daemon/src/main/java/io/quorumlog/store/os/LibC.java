@@ -176,6 +176,11 @@ public final class LibC {
         }
     }
 
+    /** Calls pwrite with a length of 0. */
+    static void writeNothing(final int descriptor) {
+        Functions.PWRITE.call(descriptor, 0, 0, 0);
+    }
+
     /** Writes a range's dirty pages to the device, without flushing its cache. Does nothing if the system can't. */
     static void syncFileRange(final int descriptor, final long offset, final long length) {
         Functions.SYNC_FILE_RANGE.call(descriptor, offset, length, SYNC_FILE_RANGE_WRITE_AND_WAIT);
@@ -197,6 +202,7 @@ public final class LibC {
         static final Function POSIX_FADVISE =
                 new Function("posix_fadvise", Type.SINT, Type.SINT64, Type.SINT64, Type.SINT);
         static final Function MADVISE = new Function("madvise", Type.POINTER, Type.SINT64, Type.SINT);
+        static final Function PWRITE = new Function("pwrite", Type.SINT, Type.POINTER, Type.SINT64, Type.SINT64);
         static final Function MSYNC = new Function("msync", true, Type.POINTER, Type.SINT64, Type.SINT);
         static final Function SYNC_FILE_RANGE =
                 new Function("sync_file_range", Type.SINT, Type.SINT64, Type.SINT64, Type.UINT);
