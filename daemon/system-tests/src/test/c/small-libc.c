@@ -13,9 +13,12 @@
 
 typedef void *lookup(void *, const char *);
 
+/* Higher numbers are Linux's own. */
+enum { LAST_KNOWN_ADVICE = 10 };
+
 static int keep(void *address, size_t length, int advice) {
-    (void)address, (void)length, (void)advice;
-    return 0;
+    (void)address, (void)length;
+    return advice <= LAST_KNOWN_ADVICE ? 0 : -1;
 }
 
 /* In the order of glibc's versions since which a machine has this function: any, x86-64, 64-bit Arm. */

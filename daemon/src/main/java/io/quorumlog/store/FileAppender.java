@@ -19,6 +19,8 @@ import net.openhft.chronicle.wire.DocumentContext;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owns the Chronicle queue. Moves records from the {@link WriteBuffer} into the current file by a {@link WritePath},
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class FileAppender implements AutoCloseable {
     static final String FAULT = "its memory mapping faulted (an I/O error, a full disk or a truncated file)";
+
+    private static final Logger LOG = LoggerFactory.getLogger(FileAppender.class);
 
     private final Path directory;
     private final WriteBuffer source;
@@ -66,7 +70,7 @@ final class FileAppender implements AutoCloseable {
             appender = queue.createAppender();
             appender.singleThreadedCheckDisabled(true); // This class's lock makes it safe to use from several threads.
             final ZeroingPolicy zeroing = new ZeroingPolicy(directory, System::nanoTime);
-            writePath = mode == WriteMode.MAPPED
+            writePath = isMapped(mode)
                     ? new MappedWritePath(source.buffer(), appender, tablePages(), zeroing)
                     : new DirectWritePath(source, zeroing);
             beginFile(end == 0 ? StoreFormat.FIRST_DOCUMENT : end);
@@ -75,6 +79,15 @@ final class FileAppender implements AutoCloseable {
             CloseHelper.quietClose(queue);
             throw t;
         }
+    }
+
+    /** Without a system call that takes page faults, a failed disk would crash the JVM with SIGBUS. */
+    private static boolean isMapped(final WriteMode mode) {
+        if (mode == WriteMode.MAPPED && !MappedPages.isSupported()) {
+            LOG.info("write-mode=direct reason=\"mapped writes need Linux 5.14 or later\"");
+            return false;
+        }
+        return mode == WriteMode.MAPPED;
     }
 
     private MappedPages tablePages() {

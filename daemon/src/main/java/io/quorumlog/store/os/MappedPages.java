@@ -5,9 +5,6 @@ import org.jspecify.annotations.NullMarked;
 /** Controls which pages of a writable file mapping are in memory. Offsets are those of the file. */
 @NullMarked
 public final class MappedPages {
-    /** Linux 5.14 and later. An empty range checks only that the advice is known. */
-    private static final boolean CAN_POPULATE = LibC.madvise(0, 0, LibC.MADV_POPULATE_WRITE);
-
     private final long address;
 
     /** Disables read-ahead for the mapping: it would create large folios, and a flush writes whole folios. */
@@ -21,8 +18,13 @@ public final class MappedPages {
         return address;
     }
 
+    /** Whether {@link #makeWritable} works, as it does from Linux 5.14 on. */
+    public static boolean isSupported() {
+        return LibC.madvise(0, 0, LibC.MADV_POPULATE_WRITE); // An empty range checks only that the advice is known.
+    }
+
     /**
-     * Takes the page faults that stores to a range would take. Does nothing on systems that cannot.
+     * Takes the page faults that stores to a range would take.
      *
      * @return false if a store to the range would raise SIGBUS
      */
@@ -37,7 +39,7 @@ public final class MappedPages {
 
     private boolean populate(final long from, final long to, final int advice) {
         final long start = LibC.pageStart(from);
-        return !CAN_POPULATE || LibC.madvise(address + start, to - start, advice);
+        return LibC.madvise(address + start, to - start, advice);
     }
 
     /** Removes a range from the process's resident memory. Its data stays in the page cache, flushed or not. */

@@ -68,17 +68,16 @@ final class MappedWriteIT {
         truncateAndExpectAnError();
     }
 
-    /** Before Linux 5.14, no system call can take the page fault, so the store itself raises SIGBUS. */
-    @ParameterizedTest
-    @ValueSource(strings = {"fsync", "page-cache"})
-    void aStoreThatFaultsEndsTheNodeWithALine(final String durability) throws IOException {
+    /** Before Linux 5.14, no system call can take a page fault, so a failed store would crash the JVM. */
+    @Test
+    void anOlderKernelGetsDirectWrites() {
         SystemCallFaults.assumePossible();
-        cluster.setting("durability", durability);
-        cluster.startUnder(SystemCallFaults.prefix(SystemCallFaults.PAGE_FAULTS, "error=EINVAL"), 1);
+        final NodeProcess node =
+                cluster.startUnder(SystemCallFaults.prefix(SystemCallFaults.PAGE_FAULTS, "error=EINVAL"), 1);
 
-        final String line = truncateAndExpectAnError();
+        assertTrue(cluster.append(LARGE) > 0);
 
-        assertFalse(line.contains("another process has truncated it"), () -> "detected before the store: " + line);
+        assertTrue(node.output().contains("write-mode=direct reason="), node::output);
     }
 
     @Test
@@ -92,8 +91,8 @@ final class MappedWriteIT {
         }
     }
 
-    /** Cuts the last pages of records off the running node's file, and returns the node's error line. */
-    private String truncateAndExpectAnError() throws IOException {
+    /** Cuts the last pages of records off the running node's file. */
+    private void truncateAndExpectAnError() throws IOException {
         final NodeProcess node = cluster.node(1);
         Object reply;
         try (RespClient client = cluster.client(cluster.awaitLeader());
@@ -115,7 +114,6 @@ final class MappedWriteIT {
         assertEquals(1, lines.size(), node::output);
         assertTrue(lines.get(0).contains("Z ERROR "), lines.get(0));
         assertTrue(lines.get(0).contains(file(1) + ": "), lines.get(0));
-        return lines.get(0);
     }
 
     /** Tries again if a stalled disk has made the node step down. A duplicate does no harm here. */

@@ -24,7 +24,6 @@ final class SmallLibraryIT {
     @Test
     void logIsWholeAndMemoryBoundedWithoutTheSystemsHelp() {
         final Map<String, String> environment = PreloadedLibrary.build("small-libc", cluster.directory());
-        cluster.setting(3, "write-mode", "direct");
         startAll(environment);
 
         // The entries are counted, so no append may time out and be replaced by another.
