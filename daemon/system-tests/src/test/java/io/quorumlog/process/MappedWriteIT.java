@@ -1,12 +1,14 @@
 package io.quorumlog.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.processes.NodeProcess;
 import io.quorumlog.store.FileCycle;
+import io.quorumlog.store.tail.CommittedTailer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -98,6 +100,7 @@ final class MappedWriteIT {
         try (RespClient client = cluster.client(cluster.awaitLeader());
                 RandomAccessFile file = new RandomAccessFile(file(1).toFile(), "rw")) {
             append(client, MARK.repeat(PAGE_BYTES));
+            awaitCommitMark();
             final int end = Files.readString(file(1), ISO_8859_1).lastIndexOf(MARK);
             file.setLength(end - end % PAGE_BYTES - PAGE_BYTES);
             try {
@@ -114,6 +117,16 @@ final class MappedWriteIT {
         assertEquals(1, lines.size(), node::output);
         assertTrue(lines.get(0).contains("Z ERROR "), lines.get(0));
         assertTrue(lines.get(0).contains(file(1) + ": "), lines.get(0));
+    }
+
+    /** A truncation in the middle of the node's next write could not be detected before the store. */
+    private void awaitCommitMark() {
+        try (CommittedTailer tailer = CommittedTailer.open(cluster.dataDir(1), CommittedTailer.OLDEST)) {
+            await("the commit mark")
+                    .atMost(ProcessCluster.PATIENCE)
+                    .pollInSameThread()
+                    .until(() -> tailer.poll() != null);
+        }
     }
 
     /** Tries again if a stalled disk has made the node step down. A duplicate does no harm here. */
