@@ -68,6 +68,7 @@ final class ReportTables {
         try {
             createCertificates(certificates);
             servers.add(cluster("default"));
+            servers.add(cluster("`write-mode=direct`", "--write-mode=direct"));
             servers.add(cluster("`durability=page-cache`", "--durability=page-cache"));
             servers.add(cluster(
                     "`tls-peers=only`",
