@@ -38,8 +38,8 @@ final class DamagedFilesIT {
                 cluster.kill(victim);
             });
             try (RandomAccessFile file = new RandomAccessFile(logFile(victim).toFile(), "rw")) {
-                final long end = lastUsedByte(file);
-                file.setLength(end - end % PAGE_BYTES);
+                // Inside the last record. A page boundary may fall between two records, which would tear nothing.
+                file.setLength(lastUsedByte(file) - 1);
             }
             cluster.start(victim);
             load.awaitMore(50);
