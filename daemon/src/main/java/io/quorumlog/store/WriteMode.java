@@ -4,6 +4,6 @@ package io.quorumlog.store;
 public enum WriteMode {
     /** Through Chronicle's appender and its memory mapping. */
     MAPPED,
-    /** With one system call per batch, which takes less CPU time. */
+    /** With {@code pwrite}, a batch at a time, which takes less CPU time. */
     DIRECT
 }
