@@ -105,6 +105,11 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
+    /** Whether a reply has begun to arrive. Consumes nothing. */
+    public boolean hasInput() throws IOException {
+        return in.available() > 0;
+    }
+
     /** Sends lines, such as an inline command, as they are. */
     public void sendRaw(final String text) {
         sendRaw(text.getBytes(StandardCharsets.UTF_8));

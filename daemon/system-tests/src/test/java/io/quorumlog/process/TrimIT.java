@@ -20,13 +20,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class TrimIT {
     /** What a file takes, and a little more. */
     private static final int FILE_MIB = 66;
-    /** Their replies, of 4 MiB each, are more than the buffers between a node and its client hold. */
-    private static final int READS = 10;
+    /** More than the socket buffers between a node and a client that does not read can hold. */
+    private static final int HUGE_BYTES = 15 << 20;
 
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3)
+            .setting("election-timeout-ms", ElectionTimeout.STABLE_MS)
+            .setting("max-entry-bytes", HUGE_BYTES);
 
     private final LargeAppends large = new LargeAppends(cluster);
 
@@ -55,12 +57,16 @@ final class TrimIT {
         final int sleeping = cluster.follower(leader);
         final int follower = 6 - leader - sleeping;
         cluster.pause(sleeping);
-        large.append(2 * FILE_MIB);
+        final long huge;
+        try (RespClient client = cluster.client(leader)) {
+            huge = (Long) client.call("APPEND", "huge/" + "x".repeat(HUGE_BYTES - 5));
+        }
+        large.append(2 * FILE_MIB - (HUGE_BYTES >> 20));
         try (RespClient read = cluster.client(leader);
                 RespClient tail = cluster.client(follower)) {
-            for (int i = 0; i < READS; i++) {
-                read.send("READ", 1, "COUNT", 10_000);
-            }
+            read.send("READ", huge, "COUNT", 1);
+            read.send("READ", huge, "COUNT", 1);
+            untilTrue("the first reply to begin", read::hasInput);
             assertEquals("OK", tail.call("TAIL", 1));
 
             final long first = trimAll();
@@ -71,14 +77,9 @@ final class TrimIT {
                 untilTrue("member " + id + " to refuse what is trimmed", () -> isTrimmed(id, first));
             }
 
-            Object reply = read.receive();
-            int whole = 0;
-            while (reply instanceof List) {
-                whole++;
-                reply = read.receive();
-            }
-            assertTrue(whole > 0, "no reply is whole");
-            assertTrimmed(first, reply);
+            final List<?> whole = assertInstanceOf(List.class, read.receive());
+            assertEquals(HUGE_BYTES, RespClient.Entry.of(whole.get(0)).payload().length());
+            assertTrimmed(first, read.receive());
             long last = 0;
             Object pushed = tail.receive();
             while (pushed instanceof List) {
