@@ -21,7 +21,10 @@ public final class CommandContext {
     private final Set<Command> sent = EnumSet.noneOf(Command.class);
     private @Nullable Map<Class<?>, Object> states; // most connections need none
     private @Nullable ActiveCommand active;
-    private boolean isInTransaction;
+    private final WriterOrder writerOrder = new WriterOrder();
+    private @Nullable Transaction transaction; // kept for reuse
+    private long freshRead; // 0 unless the current request waits for one
+    private long retryAtNs;
     private boolean isSubscriber;
     private boolean mayBlock = true;
     private boolean hasQuit;
@@ -106,6 +109,7 @@ public final class CommandContext {
         final Outcome turn = replyTurn();
         if (turn == Outcome.TAKEN) {
             replies.error(error);
+            abortTransaction();
         }
         return turn;
     }
@@ -174,6 +178,34 @@ public final class CommandContext {
             firstSeenNs = log.nowNs();
         }
         isRetry = !isTaken;
+        freshRead = isTaken ? 0 : freshRead;
+    }
+
+    /** Lets the current request run again after a delay; 1 means in the next iteration. */
+    public Outcome retryIn(final long delayNs) {
+        retryAtNs = log.nowNs() + delayNs;
+        return Outcome.AFTER_PAUSE;
+    }
+
+    long retryAtNs() {
+        return retryAtNs;
+    }
+
+    /** Whether this node has all entries that were committed anywhere before the current request. */
+    public boolean isFresh() {
+        return freshRead > 0 && log.freshRead() >= freshRead;
+    }
+
+    /** Makes the current request wait until it {@link #isFresh}, or answers with an error if that takes too long. */
+    public Outcome awaitFresh() {
+        if (freshRead == 0) {
+            freshRead = log.requestFreshRead();
+            retryAtNs = log.nowNs() + log.uncertainAfterNs();
+        }
+        if (freshRead != ReplicatedLog.NOT_LEADER && log.nowNs() < retryAtNs) {
+            return Outcome.AFTER_FRESH_READ;
+        }
+        return log.isLeader() ? fail("NOLEADER this node could not confirm that it leads; try again") : redirect();
     }
 
     /** Until when the current request may wait for an election. */
@@ -192,12 +224,35 @@ public final class CommandContext {
         sent.add(command);
     }
 
-    public boolean isInTransaction() {
-        return isInTransaction;
+    public WriterOrder writerOrder() {
+        return writerOrder;
     }
 
-    public void setInTransaction(final boolean value) {
-        isInTransaction = value;
+    /** Whether the connection is between MULTI and EXEC. */
+    public boolean isInTransaction() {
+        return transaction != null && transaction.isOpen();
+    }
+
+    public Transaction transaction() {
+        if (transaction == null) {
+            transaction = new Transaction(node.transactionMemory());
+        }
+        return transaction;
+    }
+
+    /** Makes EXEC fail, because a command of the open transaction has failed. */
+    public void abortTransaction() {
+        if (isInTransaction()) {
+            transaction().abort("Transaction discarded because of previous errors.");
+        }
+    }
+
+    /** Releases what the connection holds. */
+    public void close() {
+        pending.release();
+        if (transaction != null) {
+            transaction.end();
+        }
     }
 
     public boolean isSubscriber() {

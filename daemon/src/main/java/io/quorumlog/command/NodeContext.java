@@ -12,6 +12,7 @@ public final class NodeContext {
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
     private final LogRecord view = new LogRecord();
     private final ReadOptions readOptions = new ReadOptions();
+    private final TransactionMemory transactionMemory = new TransactionMemory();
     private int lastLeaderId;
 
     public NodeContext(final ReplicatedLog log, final long transferTimeoutNs) {
@@ -38,6 +39,10 @@ public final class NodeContext {
 
     public ReplySlots slots() {
         return slots;
+    }
+
+    TransactionMemory transactionMemory() {
+        return transactionMemory;
     }
 
     /** A flyweight for reading entries, valid during one call. */

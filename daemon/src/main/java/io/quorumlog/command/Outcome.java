@@ -15,7 +15,11 @@ public enum Outcome {
     /** The same for a control entry, which a new leader accepts only after it has committed in its term. */
     AFTER_FIRST_COMMIT,
     /** Retry when a leader is known, or at {@link CommandContext#leaderDeadlineNs}. */
-    AFTER_ELECTION;
+    AFTER_ELECTION,
+    /** Retry at the time given to {@link CommandContext#retryIn}. */
+    AFTER_PAUSE,
+    /** Retry when this node is known to be up to date, or has waited too long for that. */
+    AFTER_FRESH_READ;
 
     /** Whether the next request may run now. */
     public boolean allowsNext(final CommandContext context) {
@@ -28,6 +32,17 @@ public enum Outcome {
             case AFTER_APPENDS_RESUME -> log.acceptsAppends() || !log.isLeader();
             case AFTER_FIRST_COMMIT -> (log.acceptsAppends() && log.knowsWhatIsCommitted()) || !log.isLeader();
             case AFTER_ELECTION -> log.reachableLeaderId() != 0 || log.nowNs() >= context.leaderDeadlineNs();
+            case AFTER_PAUSE -> log.nowNs() >= context.retryAtNs();
+            case AFTER_FRESH_READ -> context.isFresh() || log.nowNs() >= context.retryAtNs();
+        };
+    }
+
+    /** When the request must be retried at the latest; {@link Long#MAX_VALUE} for never. */
+    public long deadlineNs(final CommandContext context) {
+        return switch (this) {
+            case AFTER_ELECTION -> context.leaderDeadlineNs();
+            case AFTER_PAUSE, AFTER_FRESH_READ -> context.retryAtNs();
+            default -> Long.MAX_VALUE;
         };
     }
 }

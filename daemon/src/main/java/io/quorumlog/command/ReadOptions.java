@@ -6,34 +6,69 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of a READ, {@code from [COUNT n] [BLOCK ms]}, the options in any order and case, each once at most; and of
- * an EVENTS, {@code [from] [BLOCK ms]}.
+ * The arguments of a READ, {@code from [COUNT n] [BLOCK ms] [FRESH]}, the options in any order and case, each once at most;
+ * of a TAIL, {@code from [FRESH]}; and of an EVENTS, {@code [from] [BLOCK ms]}.
  */
 public final class ReadOptions {
     private static final long DEFAULT_COUNT = 100;
     private static final long NOT_GIVEN = -1;
     private static final byte[] COUNT = "COUNT".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] BLOCK = "BLOCK".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FRESH = "FRESH".getBytes(StandardCharsets.US_ASCII);
 
+    /** What {@link #from()} means. */
+    public enum Start {
+        INDEX,
+        /** {@code @ms}: the first entry with at least this timestamp. */
+        TIME,
+        /** {@code $}: after the last committed entry. */
+        END
+    }
+
+    private Start start = Start.INDEX;
+    private boolean isFresh;
     private long from;
     private long count;
     private long blockMs;
 
     /** Returns the error, or null if the arguments are valid. */
     public @Nullable String parse(final Request request) {
-        from = request.argumentAsLong(1);
         count = NOT_GIVEN;
         blockMs = NOT_GIVEN;
-        if (from == Request.NOT_A_NUMBER) {
-            return Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE);
-        }
-        for (int i = 2; i < request.argumentCount(); i += 2) {
-            final String refusal = parseOption(request, i);
-            if (refusal != null) {
-                return refusal;
+        isFresh = false;
+        String refusal = parseStart(request);
+        int word = 2;
+        while (refusal == null && word < request.argumentCount()) {
+            if (isFresh(request, word)) {
+                refusal = isFresh ? "ERR FRESH is given twice" : null;
+                isFresh = true;
+                word++;
+            } else {
+                refusal = parseOption(request, word);
+                word += 2;
             }
         }
-        return null;
+        return refusal;
+    }
+
+    public static boolean isFresh(final Request request, final int word) {
+        return request.argumentEqualsIgnoreCase(word, FRESH);
+    }
+
+    private @Nullable String parseStart(final Request request) {
+        final byte first = request.argumentLength(1) == 0 ? 0 : request.buffer().getByte(request.argumentOffset(1));
+        if (first == '$' && request.argumentLength(1) == 1) {
+            start = Start.END;
+            return null;
+        }
+        start = first == '@' ? Start.TIME : Start.INDEX;
+        from = request.argumentAsLong(1, start == Start.TIME ? 1 : 0);
+        if (from != Request.NOT_A_NUMBER) {
+            return null;
+        }
+        return start == Start.TIME
+                ? "ERR @ must be followed by milliseconds since the Unix epoch, not '" + request.echo(1) + "'"
+                : Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE);
     }
 
     /** Returns the error, or null if the arguments are valid. */
@@ -59,7 +94,7 @@ public final class ReadOptions {
     private @Nullable String parseOption(final Request request, final int word) {
         final boolean isCount = request.argumentEqualsIgnoreCase(word, COUNT);
         if (!isCount && !request.argumentEqualsIgnoreCase(word, BLOCK)) {
-            return "ERR unknown option '" + request.echo(word) + "' for 'read': expected COUNT n or BLOCK ms";
+            return "ERR unknown option '" + request.echo(word) + "' for 'read': expected COUNT n, BLOCK ms or FRESH";
         }
         final String name = isCount ? "COUNT" : "BLOCK";
         if (word + 1 == request.argumentCount()) {
@@ -85,6 +120,15 @@ public final class ReadOptions {
     /** Index of the first entry, or number of the first event, that is wanted; 0: the first there is. */
     public long from() {
         return from;
+    }
+
+    public Start start() {
+        return start;
+    }
+
+    /** Whether the read must be linearizable. */
+    public boolean isFresh() {
+        return isFresh;
     }
 
     /** How many entries are wanted at most, from 1. */

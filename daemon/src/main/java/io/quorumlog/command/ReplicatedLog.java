@@ -6,6 +6,8 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,11 @@ public interface ReplicatedLog {
      * @return its index, {@link #NOT_LEADER} or {@link #NOT_NOW}
      */
     long append(DirectBuffer payload, int offset, int length);
+
+    /** Appends atomic batches, on the leader. */
+    Proposer proposer();
+
+    Writers writers();
 
     /** False while this node leads and answers {@link #NOT_NOW}; true otherwise. */
     boolean acceptsAppends();
@@ -48,6 +55,12 @@ public interface ReplicatedLog {
 
     /** The cluster's {@link io.quorumlog.codec.record.Level}. */
     int level();
+
+    /** The level once all entries in this node's log are committed. */
+    int nextLevel();
+
+    /** Index of the first readable, committed entry with at least this timestamp; otherwise the commit index plus one. */
+    long firstIndexAt(long timestampMs);
 
     /** Index of the first entry that readers may have, from 1: all before it are trimmed. */
     long firstIndex();
@@ -115,6 +128,16 @@ public interface ReplicatedLog {
 
     /** All reads of the current term up to this number are confirmed; 0 before the first. */
     long confirmedRead();
+
+    /**
+     * Begins a linearizable read, on any member.
+     *
+     * @return a positive number that {@link #freshRead()} reaches when this node has all entries that were committed before
+     *     this call; {@link #NOT_LEADER} if the leader's version can't tell it
+     */
+    long requestFreshRead();
+
+    long freshRead();
 
     /**
      * Starts a leadership transfer.

@@ -12,6 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Replies {
     private static final byte[] OK = ascii("OK");
+    private static final byte[] QUEUED = ascii("QUEUED");
     private static final byte[] PONG = ascii("PONG");
     private static final int MAX_INTEGER_LENGTH = ReplyWriter.integerLength(Long.MIN_VALUE);
     private static final int MAX_HEADER_LENGTH = ReplyWriter.headerLength(Integer.MAX_VALUE);
@@ -38,6 +39,10 @@ public final class Replies {
 
     public void ok() {
         simpleString(OK);
+    }
+
+    public void queued() {
+        simpleString(QUEUED);
     }
 
     public void pong() {

@@ -2,6 +2,7 @@ package io.quorumlog.log;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
@@ -18,6 +19,9 @@ public final class LogReader {
     /** Number of cursors cached for {@link #copyEntries}: one per follower, plus some for retransmissions. */
     private static final int COPY_CURSORS = 8;
 
+    /** Other entries that a client's reader passes one by one before it searches for the next client entry. */
+    private static final int MAX_PASSED_ENTRIES = 32;
+
     private final RecordStream stream;
     private final LogState state;
     private final EntryIndex entries;
@@ -28,12 +32,16 @@ public final class LogReader {
     private final EntryCursor[] copyCursors = new EntryCursor[COPY_CURSORS];
     private int nextCopyCursor;
     private final NewestEntries newest = new NewestEntries();
+    private final EntryCursor batchStart = new EntryCursor(0);
+    private final FileStateRecord snapshot = new FileStateRecord();
+    private final ClientEntrySearch clients;
     private int copiedBytes;
 
     LogReader(final RecordStream stream, final LogState state) {
         this.stream = stream;
         this.state = state;
         entries = state.entries();
+        clients = new ClientEntrySearch(state, this);
         for (int i = 0; i < COPY_CURSORS; i++) {
             copyCursors[i] = new EntryCursor(0);
         }
@@ -41,11 +49,11 @@ public final class LogReader {
 
     /**
      * Copies consecutive whole records starting at {@code firstIndex}: as many as fit in {@code maxBytes}, but at least
-     * one. Verifies their checksums, unless that was just done for another follower ({@link NewestEntries}).
+     * one. An atomic batch counts as one record. Verifies their checksums, unless that was just done for another follower ({@link NewestEntries}).
      *
      * @param lastIndex the last entry that may be copied; at least {@code firstIndex}
      * @param maxBytes at least 1
-     * @param target must have room at {@code offset} for {@code maxBytes}, and for the first record
+     * @param target must have room at {@code offset} for {@code maxBytes}, and for the first record or batch
      * @return index of the last entry copied, or {@code firstIndex - 1} if none was copied
      * @throws DamagedLogException if an entry is damaged
      */
@@ -60,13 +68,24 @@ public final class LogReader {
         final boolean isToTheEnd = limit == state.lastIndex();
         final int kept = isToTheEnd ? newest.copyTo(cursor, entries.generation(), maxBytes, target, offset) : 0;
         int copied = kept;
-        while (copied < maxBytes && cursor.index() <= limit) {
+        int beforeBatch = copied;
+        boolean isInBatch = false;
+        while ((copied < maxBytes || isInBatch) && cursor.index() <= limit) {
             final long position = locate(cursor);
             stream.wrap(position, record);
             final int length = record.capacity();
-            if (copied > 0 && copied + length > maxBytes) {
+            if (beforeBatch > 0 && copied + length > maxBytes) {
+                if (isInBatch) {
+                    cursor.seek(batchStart);
+                    copied = beforeBatch;
+                }
                 break;
             }
+            final boolean hasMore = LogRecord.hasMore(record, 0);
+            if (hasMore && !isInBatch) {
+                batchStart.seek(cursor);
+            }
+            isInBatch = hasMore;
             record.getBytes(0, target, offset + copied, length);
             final int checked = offset + copied + LogRecord.LENGTH_OFFSET;
             if (crc.reset()
@@ -76,6 +95,7 @@ public final class LogReader {
                 throw EntryIndex.damaged(stream, position, cursor.index(), "its checksum is wrong");
             }
             copied += length;
+            beforeBatch = isInBatch ? beforeBatch : copied;
             cursor.advance(entries.generation(), position);
         }
         if (copied > kept && isToTheEnd && cursor.index() > limit) {
@@ -94,16 +114,25 @@ public final class LogReader {
      * @throws DamagedLogException if the record is damaged
      */
     public int copySnapshot(final MutableDirectBuffer target, final int offset) {
+        final int length = snapshot().buffer().capacity();
+        record.getBytes(0, target, offset, length);
+        return length;
+    }
+
+    /** The verified {@code FILE_STATE} of the log's first file, valid until the next call. */
+    FileStateRecord snapshot() {
         final int file = entries.oldestFile();
         final long position = RecordStream.position(file, state.files().stateOffset(file));
         stream.wrap(position, record);
-        final int length = record.capacity();
-        record.getBytes(0, target, offset, length);
-        if (!view.wrap(target, offset, length).isIntact(crc) || view.kind() != RecordKind.FILE_STATE) {
+        if (!view.wrap(record, 0, record.capacity()).isIntact(crc) || view.kind() != RecordKind.FILE_STATE) {
             throw EntryIndex.damaged(
                     stream, position, state.baseIndex() + 1, "the snapshot that precedes it is damaged");
         }
-        return length;
+        return snapshot.wrap(record);
+    }
+
+    ClientEntrySearch clients() {
+        return clients;
     }
 
     /**
@@ -145,7 +174,7 @@ public final class LogReader {
      */
     public boolean read(final EntryCursor cursor, final long limitIndex, final LogRecord view) {
         final long limit = Math.min(limitIndex, state.lastIndex());
-        while (cursor.index() <= limit) {
+        for (int passed = 0; passOthers(cursor, limit, passed); passed++) {
             final long position = locate(cursor);
             stream.wrap(position, record);
             view.wrap(record, 0, record.capacity());
@@ -166,13 +195,13 @@ public final class LogReader {
      */
     public boolean skip(final EntryCursor cursor, final long limitIndex, final LogRecord view) {
         final long limit = Math.min(limitIndex, state.lastIndex());
-        while (cursor.index() <= limit) {
+        for (int passed = 0; passOthers(cursor, limit, passed); passed++) {
             final long index = cursor.index();
             final long position = locate(cursor);
             stream.wrap(position, record);
             view.wrap(record, 0, record.capacity());
             final boolean client = view.kind() == RecordKind.CLIENT;
-            if (client == isNonClient(index)) {
+            if (view.kind() == RecordKind.TABLE ? !view.isIntact(crc) : client == isNonClient(index)) {
                 throw EntryIndex.damaged(stream, position, index, "its kind has changed to " + view.kind());
             }
             cursor.advance(entries.generation(), position);
@@ -183,18 +212,57 @@ public final class LogReader {
         return false;
     }
 
+    /** Jumps over a long stretch without client entries. Returns whether the cursor is still within the limit. */
+    private boolean passOthers(final EntryCursor cursor, final long limit, final int passed) {
+        if (passed == MAX_PASSED_ENTRIES && cursor.index() <= limit) {
+            cursor.seek(Math.min(clients.nextAtLeast(cursor.index()), limit + 1));
+        }
+        return cursor.index() <= limit;
+    }
+
+    /**
+     * Moves the cursor past its entry, which must exist and may be of any kind. Verifies it, unless it is too large to be
+     * anything but a client entry.
+     *
+     * @return the entry, valid until the next call; only the header of such a large one
+     * @throws DamagedLogException if the entry is damaged
+     */
+    public LogRecord next(final EntryCursor cursor) {
+        final long position = locate(cursor);
+        view(position, cursor.index());
+        cursor.advance(entries.generation(), position);
+        return view;
+    }
+
+    /** Like {@link #next}, for a single entry. */
+    LogRecord entry(final long index) {
+        return view(entries.find(stream, index), index);
+    }
+
+    private LogRecord view(final long position, final long index) {
+        stream.wrapHeader(position, record);
+        if (record.getByte(LogRecord.KIND_OFFSET) == RecordKind.CLIENT
+                && record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN) > PeerLimits.MAX_ATOMIC_BATCH_BYTES) {
+            return view.wrap(record, 0, LogRecord.HEADER_LENGTH);
+        }
+        return verified(position, index);
+    }
+
+    private LogRecord verified(final long position, final long index) {
+        stream.wrap(position, record);
+        if (!view.wrap(record, 0, record.capacity()).isIntact(crc)) {
+            throw EntryIndex.damaged(stream, position, index, "its checksum is wrong");
+        }
+        return view;
+    }
+
     /**
      * Returns the timestamp of an entry of any kind.
      *
      * @throws DamagedLogException if the entry is damaged
      */
     public long timestampMs(final long index) {
-        final long position = entries.find(stream, index);
-        stream.wrap(position, record);
-        if (!view.wrap(record, 0, record.capacity()).isIntact(crc)) {
-            throw EntryIndex.damaged(stream, position, index, "its checksum is wrong");
-        }
-        return view.timestampMs();
+        return verified(entries.find(stream, index), index).timestampMs();
     }
 
     private boolean isNonClient(final long index) {

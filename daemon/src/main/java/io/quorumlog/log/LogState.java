@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.IndexList;
 import io.quorumlog.raft.TermIndex;
+import io.quorumlog.state.CheckpointStart;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FeatureLevel;
 import io.quorumlog.state.FileStateRecord;
@@ -23,8 +24,7 @@ public final class LogState {
     private final LogFiles files = new LogFiles();
     private final FileBoundary boundary = new FileBoundary();
     private final StateMachine machine = new StateMachine();
-    /** Index of the last client entry at or before the {@linkplain #baseIndex() base}, or 0 if there is none. */
-    private long clientBeforeBase;
+    private final RecentClientEntries recentClients = new RecentClientEntries();
 
     private long term;
     private int votedFor;
@@ -54,7 +54,10 @@ public final class LogState {
         entries.append(index, position);
         terms.append(index, entryTerm);
         lastTimestampMs = timestampMs;
-        if (kind != RecordKind.CLIENT) {
+        if (kind == RecordKind.TABLE) {
+            recentClients.onOtherEntry(index);
+        } else if (kind != RecordKind.CLIENT) {
+            recentClients.onOtherEntry(index);
             nonClients.add(index);
             machine.append(kind, index, payload, payloadOffset, payloadLength);
         } else if (timestampMs < firstClientTimestampInFile) {
@@ -66,6 +69,7 @@ public final class LogState {
         if (index <= terms.lastIndex()) {
             terms.truncateAfter(index - 1);
             nonClients.removeFrom(index);
+            recentClients.truncateFrom(index);
             machine.truncateFrom(index);
             boundary.onTruncated(index);
         }
@@ -73,8 +77,8 @@ public final class LogState {
 
     /**
      * Applies all entries of the newest file, which is closed, from its file index. The result is the same as applying
-     * each entry, with two exceptions: the last entry's timestamp comes from the next file's header, and the cluster
-     * identity from {@link #restoreCluster}.
+     * each entry, with three exceptions: the last entry's timestamp comes from the next file's header, the cluster
+     * identity from {@link #restoreCluster}, and the last client entry from a later {@link #fileState}.
      */
     public void closedFile(final FileIndexRecord index, final long indexPosition) {
         truncateFrom(index.firstIndex());
@@ -84,6 +88,7 @@ public final class LogState {
         }
         for (int i = 0; i < index.nonClientCount(); i++) {
             nonClients.add(index.nonClientIndex(i));
+            recentClients.onOtherEntry(index.nonClientIndex(i));
         }
     }
 
@@ -126,7 +131,7 @@ public final class LogState {
 
         files.clear();
         lastTimestampMs = baseTimestampMs;
-        clientBeforeBase = 0;
+        recentClients.resetAfter(baseIndex);
     }
 
     /** Applies the newest file's {@code FILE_STATE}, which implies that all entries before that file are committed. */
@@ -135,15 +140,12 @@ public final class LogState {
         boundary.written();
         files.state(files.newest(), offset);
         machine.restore(record);
-        if (record.index() == baseIndex()) {
-            clientBeforeBase = record.lastClientIndex();
-        }
+        recentClients.restore(record.index(), record.lastClientIndex());
     }
 
     /** Drops the files before {@code file}. The log then starts with that file's first entry. */
     void dropBefore(final int file) {
         final long baseIndex = entries.firstIndex(file) - 1;
-        clientBeforeBase = lastClientIndexAtMost(baseIndex);
         entries.dropBefore(file);
         files.dropBefore(file);
         terms.dropBefore(baseIndex);
@@ -161,9 +163,7 @@ public final class LogState {
         }
         final int oldest = files.oldest();
         int kept = files.newest();
-        while (kept > oldest
-                && (files.stateOffset(kept) == 0
-                        || entries.firstIndex(kept) > trimmedBefore().value())) {
+        while (kept > oldest && (files.stateOffset(kept) == 0 || entries.firstIndex(kept) > releasedBefore())) {
             kept--;
         }
         if (kept > oldest) {
@@ -202,6 +202,7 @@ public final class LogState {
             reachBoundary(index);
             commitIndex = index;
             machine.commitUpTo(index);
+            recentClients.commitUpTo(index);
         }
     }
 
@@ -221,6 +222,7 @@ public final class LogState {
         return terms;
     }
 
+    /** The control entries, without table entries. */
     public IndexList nonClients() {
         return nonClients;
     }
@@ -241,24 +243,35 @@ public final class LogState {
         return machine.trimPoint();
     }
 
+    public CheckpointStart checkpoint() {
+        return machine.checkpoint();
+    }
+
+    /** Whether the log may contain table entries. */
+    public boolean hasTable() {
+        return checkpoint().newest() > 0;
+    }
+
+    /** The index below which files may be deleted: their entries are trimmed, and the table does not need them. */
+    long releasedBefore() {
+        final long start = checkpoint().value();
+        return start == 0
+                ? trimmedBefore().value()
+                : Math.min(start, trimmedBefore().value());
+    }
+
+    RecentClientEntries recentClients() {
+        return recentClients;
+    }
+
     /** Index of the entry before the first stored entry, or 0 if the log is complete. */
     public long baseIndex() {
         return terms.baseIndex();
     }
 
-    /** Index of the last client entry at or before {@code index}, even if it was deleted, or 0 if there is none. */
+    /** Index of the last client entry at or before an index that is not below the commit index; 0 if there is none. */
     long lastClientIndexAtMost(final long index) {
-        final long last = nonClients.lastAbsentAtMost(index);
-        return last > baseIndex() ? last : clientBeforeBase;
-    }
-
-    /** The first index at or after {@code index} that holds a client entry, or may hold one later. */
-    long nextClientIndex(final long index) {
-        long next = index;
-        for (int i = nonClients.countBelow(index); i < nonClients.size() && nonClients.get(i) == next; i++) {
-            next++;
-        }
-        return next;
+        return recentClients.lastAtMost(index);
     }
 
     long firstClientTimestampInFile() {

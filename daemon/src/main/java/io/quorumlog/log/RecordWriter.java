@@ -2,6 +2,7 @@ package io.quorumlog.log;
 
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileHeaderRecord;
@@ -11,6 +12,7 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.FeatureLevel;
 import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -36,6 +38,9 @@ final class RecordWriter {
     private static final int LARGEST_APPEND =
             LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES + PeerLimits.MAX_BATCH_BYTES;
 
+    /** A record of at least 36 bytes takes at most 7 more in the stream, and the file index grows by 0.3%. */
+    private static final int BATCH_OVERHEAD_SHARE = 5;
+
     private final RecordStream stream;
     private final NodeIdentity identity;
     private final LogState state;
@@ -55,6 +60,9 @@ final class RecordWriter {
 
     /** Control entries in the current file, including superseded ones. An upper bound for its file index. */
     private int nonClientsInFile;
+
+    /** Whether the last record is an entry of an unfinished atomic batch, so that no metadata record may follow. */
+    private boolean isInBatch;
 
     private long bytesSinceMark;
     private long markedBefore;
@@ -107,13 +115,14 @@ final class RecordWriter {
      */
     long entry(
             final byte kind,
+            final boolean hasMore,
             final long index,
             final long term,
             final long timestampMs,
             final DirectBuffer payload,
             final int offset,
             final int length) {
-        prepare(LogRecord.HEADER_LENGTH + length, true);
+        prepareEntry(LogRecord.HEADER_LENGTH + length, hasMore);
         onEntry(kind, index, term);
         return append(kind, index, term, timestampMs, payload, offset, length);
     }
@@ -125,7 +134,7 @@ final class RecordWriter {
      */
     long entry(final LogRecord entry) {
         final DirectBuffer bytes = entry.buffer();
-        prepare(entry.length(), true);
+        prepareEntry(entry.length(), entry.hasMore());
         onEntry(entry.kind(), entry.index(), entry.term());
         final long position =
                 stream.append(bytes, 0, LogRecord.HEADER_LENGTH, bytes, LogRecord.HEADER_LENGTH, entry.payloadLength());
@@ -133,11 +142,37 @@ final class RecordWriter {
         return position;
     }
 
+    private void prepareEntry(final int recordLength, final boolean hasMore) {
+        if (!isInBatch) {
+            prepare(recordLength, true);
+        }
+        isInBatch = hasMore;
+    }
+
+    /** See {@link ReplicaLog#reserveBatch}. */
+    void reserveBatch(final int recordBytes) {
+        prepare(withOverhead(recordBytes), true);
+    }
+
+    /** Whether an atomic batch of this size fits in the current file. */
+    boolean fitsBatch(final int recordBytes) {
+        return stream.fits(withOverhead(recordBytes), fileIndexLength() + HARD_STATE_RESERVE);
+    }
+
+    /** Only a batch of at most two records exceeds the limit for atomic batches. */
+    private static int withOverhead(final int recordBytes) {
+        return recordBytes + Math.min(recordBytes, PeerLimits.MAX_ATOMIC_BATCH_BYTES) / BATCH_OVERHEAD_SHARE;
+    }
+
+    boolean isInBatch() {
+        return isInBatch;
+    }
+
     private void onEntry(final byte kind, final long index, final long term) {
         if (term != state.terms().termAt(index - 1)) {
             runsInFile++;
         }
-        if (kind != RecordKind.CLIENT) {
+        if (kind != RecordKind.CLIENT && kind != RecordKind.TABLE) {
             nonClientsInFile++;
         }
         unmarked = true;
@@ -156,7 +191,8 @@ final class RecordWriter {
 
     /** Whether all records are flushed and a record other than a mark was appended since the last mark. */
     boolean isMarkDue() {
-        final boolean isTrimUnmarked = state.trimmedBefore().index() > newestWatermark;
+        final boolean isTrimUnmarked =
+                Math.max(state.trimmedBefore().index(), state.checkpoint().index()) > newestWatermark;
         return (unmarked || isTrimUnmarked || isFileStateDue()) && evidence.isEverythingFlushed();
     }
 
@@ -175,7 +211,7 @@ final class RecordWriter {
     /** Writes a mark, unless that would require a new file. */
     void markIfRoom() {
         final int fileIndexLength = FileIndexRecord.length(entries.newestSlots().size(), runsInFile, nonClientsInFile);
-        if (!closed && stream.fits(HardStateRecord.LENGTH, fileIndexLength)) {
+        if (!closed && !isInBatch && stream.fits(HardStateRecord.LENGTH, fileIndexLength)) {
             final boolean isFlushed = evidence.isEverythingFlushed();
             mark();
             unmarked = !isFlushed; // This mark proves nothing about records that are not flushed yet.
@@ -397,6 +433,7 @@ final class RecordWriter {
             final long timestampMs,
             final MutableDirectBuffer whole,
             final int payloadLength) {
+        Invariant.check(!isInBatch, "a metadata record within an atomic batch (kind, index)", kind, index);
         append(kind, index, term, timestampMs, whole, LogRecord.HEADER_LENGTH, payloadLength);
     }
 
@@ -409,10 +446,14 @@ final class RecordWriter {
             final int offset,
             final int length) {
         final DirectBuffer source = length == 0 ? metadataRecord : payload;
-        final byte version = kind == RecordKind.CLUSTER
-                ? ClusterIdentity.recordVersion(source, offset, length)
-                : RecordKind.version(kind);
-        LogRecord.encodeHeader(metadataRecord, 0, kind, version, index, term, timestampMs, source, offset, length, crc);
+        final byte version = switch (kind) {
+            case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
+            case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
+            default -> isInBatch ? (byte) Level.WRITERS : RecordKind.version(kind);
+        };
+        final short flags = isInBatch ? LogRecord.MORE : 0;
+        LogRecord.encodeHeader(
+                metadataRecord, 0, kind, version, flags, index, term, timestampMs, source, offset, length, crc);
         final long position = stream.append(metadataRecord, 0, LogRecord.HEADER_LENGTH, source, offset, length);
         onAppended(position, LogRecord.HEADER_LENGTH + length);
         return position;

@@ -34,6 +34,7 @@ public final class ReplicaLog implements RaftLog {
     private final RecordWriter writer;
     private final LogReader reader;
     private final RollPolicy rolls;
+    private LogListener listener = new LogListener() {};
     /** Files before this one have been deleted or are scheduled for deletion. */
     private int oldestOnDisk;
 
@@ -61,9 +62,25 @@ public final class ReplicaLog implements RaftLog {
 
     // Writing entries and hard state.
 
+    public void listen(final LogListener newListener) {
+        listener = newListener;
+    }
+
+    /** Appends an entry that is not part of an atomic batch. */
+    public void appendEntry(
+            final byte kind,
+            final long term,
+            final long timestampMs,
+            final DirectBuffer payload,
+            final int offset,
+            final int length) {
+        appendEntry(kind, false, term, timestampMs, payload, offset, length);
+    }
+
     @Override
     public void appendEntry(
             final byte kind,
+            final boolean hasMore,
             final long term,
             final long timestampMs,
             final DirectBuffer payload,
@@ -72,10 +89,10 @@ public final class ReplicaLog implements RaftLog {
         final long index = state.lastIndex() + 1;
         checkEntry(kind, term, index);
         final long timestamp = Math.max(timestampMs, state.lastTimestampMs());
-        if (rolls.rollsBefore(kind, timestamp, payload, offset)) {
+        if (!writer.isInBatch() && rolls.rollsBefore(kind, timestamp, payload, offset)) {
             writer.rollEarly();
         }
-        final long position = writer.entry(kind, index, term, timestamp, payload, offset, length);
+        final long position = writer.entry(kind, hasMore, index, term, timestamp, payload, offset, length);
         state.entry(kind, index, term, timestamp, position, payload, offset, length);
     }
 
@@ -88,7 +105,9 @@ public final class ReplicaLog implements RaftLog {
                 "a committed entry would be overwritten (index, commit)",
                 index,
                 state.commitIndex());
-        if (index > state.lastIndex()
+        if (index <= state.lastIndex()) {
+            listener.onTruncated(index);
+        } else if (!writer.isInBatch()
                 && rolls.rollsBefore(entry.kind(), entry.timestampMs(), entry.buffer(), LogRecord.HEADER_LENGTH)) {
             writer.rollEarly();
         }
@@ -102,6 +121,19 @@ public final class ReplicaLog implements RaftLog {
                 entry.buffer(),
                 LogRecord.HEADER_LENGTH,
                 entry.payloadLength());
+        if (entry.kind() != RecordKind.CLIENT) {
+            listener.onReplicated(entry);
+        }
+    }
+
+    @Override
+    public void reserveBatch(final int recordBytes) {
+        writer.reserveBatch(recordBytes);
+    }
+
+    /** Whether an atomic batch with records of this total size fits in the current file. */
+    public boolean fitsBatch(final int recordBytes) {
+        return writer.fitsBatch(recordBytes);
     }
 
     private void checkEntry(final byte kind, final long term, final long index) {
@@ -234,19 +266,22 @@ public final class ReplicaLog implements RaftLog {
                 "a snapshot does not exceed the commit index (base, commit)",
                 record.index(),
                 state.commitIndex());
+        listener.onTruncated(0);
         writer.installSnapshot(new FileStateRecord().wrap(record.buffer()));
     }
 
     /**
-     * Releases the oldest fully trimmed files, once the trim is durable enough for recovery to see it.
+     * Releases the oldest fully trimmed files, once the trim is durable enough for recovery to see it. The table's last
+     * checkpoint is always retained, so that every member that can be elected can load the table.
      *
      * @param neededIndex entries from this index on are still needed
      * @return whether any file was released for deletion
      */
     public boolean dropTrimmed(final long neededIndex) {
         final LogFiles files = state.files();
-        final boolean isTrimSafe = state.trimmedBefore().index() <= writer.flushedWatermark();
-        final long first = Math.min(state.trimmedBefore().value(), neededIndex);
+        final boolean isTrimSafe =
+                Math.max(state.trimmedBefore().index(), state.checkpoint().index()) <= writer.flushedWatermark();
+        final long first = Math.min(state.releasedBefore(), neededIndex);
         int kept = files.oldest();
         for (int file = kept + 1;
                 isTrimSafe && file <= files.newest() && state.entries().firstIndex(file) <= first;
@@ -306,6 +341,26 @@ public final class ReplicaLog implements RaftLog {
         return state.trimmedBefore().index();
     }
 
+    /** Whether trimmed entries must be retained until the table has a newer checkpoint. */
+    public boolean awaitsCheckpoint() {
+        return state.releasedBefore() < state.trimmedBefore().value();
+    }
+
+    /** Where the table's newest checkpoint starts, committed or not; 0 if the table has never been used. */
+    public long checkpointStart() {
+        return state.checkpoint().newest();
+    }
+
+    /** Total size of the closed files that hold this index or later ones. */
+    public long closedBytesFrom(final long index) {
+        final LogFiles files = state.files();
+        long bytes = 0;
+        for (int file = files.newest(); file > files.oldest() && state.entries().firstIndex(file) > index; file--) {
+            bytes += files.bytes(file - 1);
+        }
+        return bytes;
+    }
+
     /** Number of the file being appended to. */
     public int newestFile() {
         return state.files().newest();
@@ -342,6 +397,24 @@ public final class ReplicaLog implements RaftLog {
     public long endIndexOfFileAt(final long timestampMs) {
         final int file = fileAt(timestampMs);
         return file == newestFile() ? lastIndex() + 1 : state.entries().firstIndex(file + 1);
+    }
+
+    /** The first readable index up to {@code limit} with a timestamp of at least this one; otherwise {@code limit + 1}. */
+    public long firstIndexAt(final long timestampMs, final long limit) {
+        if (timestampMs > lastTimestampMs()) {
+            return limit + 1;
+        }
+        long high = Math.min(limit + 1, endIndexOfFileAt(timestampMs));
+        long low = Math.min(limit + 1, Math.max(firstIndex(), firstIndexOfFileAt(timestampMs)));
+        while (low < high) {
+            final long middle = (low + high) >>> 1;
+            if (reader.timestampMs(middle) < timestampMs) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     private int fileAt(final long timestampMs) {
@@ -471,12 +544,12 @@ public final class ReplicaLog implements RaftLog {
      * there is none.
      */
     public long lastClientIndexAtMost(final long index) {
-        return state.lastClientIndexAtMost(index);
+        return reader.clients().lastAtMost(index);
     }
 
     /** Index of the first client entry at or after {@code index}; above {@link #lastIndex()} if there is none. */
     public long nextClientIndex(final long index) {
-        return state.nextClientIndex(index);
+        return reader.clients().nextAtLeast(index);
     }
 
     /** Total size of the log's files, excluding space preallocated after the end of the log. */

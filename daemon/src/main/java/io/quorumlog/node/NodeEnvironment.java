@@ -90,6 +90,12 @@ record NodeEnvironment(
     }
 
     @Override
+    public void onTableLost() {
+        LOG.error("all writers are forgotten, because this log was cut off before the end of their last checkpoint."
+                + " Named writers restart at sequence number 0, so check the log before you resume them");
+    }
+
+    @Override
     public long epochMicros() {
         return MICROS.microTime();
     }

@@ -138,13 +138,14 @@ final class Follower extends Role {
 
     /**
      * Appends the entries that are new here. An entry that we hold with the same term is passed over, so that a late or
-     * repeated message cuts nothing off; only a conflict supersedes.
+     * repeated message cuts nothing off; only a conflict supersedes. An atomic batch is appended whole or not at all.
      *
      * @return last index that this message has verified
      */
     private long append(final long prevIndex, final AppendEntries message) {
         long index = prevIndex;
         long lastTerm = message.prevTerm();
+        boolean isInBatch = false;
         final EntryBatch entries = message.entries();
         while (entries.next()) {
             final LogRecord entry = entries.entry();
@@ -157,11 +158,16 @@ final class Follower extends Role {
                 index++;
                 continue; // It was trimmed, so it was committed.
             }
-            if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
+            if (isInBatch) {
+                isInBatch = entry.hasMore();
+                raft.appendReplicated(entry);
+            } else if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
                 if (!log.acceptsEntries() || entry.kind() == RecordKind.CLIENT && !log.hasSpaceForClientEntry(true)) {
                     return index;
                 }
-                if (!entry.isIntact(crc)) {
+                isInBatch = entry.hasMore();
+                final int batchBytes = isInBatch ? entries.verifyAtomicBatch(crc) : 0;
+                if (isInBatch ? batchBytes == 0 : !entry.isIntact(crc)) {
                     throw new ProtocolException("entry " + entry + " has a wrong checksum");
                 }
                 Invariant.checkAgreement(
@@ -171,6 +177,9 @@ final class Follower extends Role {
                         raft.commitIndex());
                 if (index + 1 <= verifiedIndex) {
                     throw new ProtocolException("entry " + entry + " overwrites an entry from the same leader");
+                }
+                if (isInBatch) {
+                    log.reserveBatch(batchBytes);
                 }
                 raft.appendReplicated(entry);
             }

@@ -98,7 +98,12 @@ final class Leader extends Role {
     }
 
     long append(final byte kind, final DirectBuffer payload, final int offset, final int length) {
-        raft.appendAsLeader(kind, payload, offset, length);
+        return append(kind, false, payload, offset, length);
+    }
+
+    long append(
+            final byte kind, final boolean hasMore, final DirectBuffer payload, final int offset, final int length) {
+        raft.appendAsLeader(kind, hasMore, payload, offset, length);
         heartbeats.onRequest(raft.nowNs());
         bytes.onAppend(LogRecord.HEADER_LENGTH + length);
         return log.lastIndex();

@@ -250,6 +250,18 @@ public final class Raft {
     }
 
     /**
+     * Appends an entry of an atomic batch. The caller checks {@link #acceptsProposals()} before the first one, and passes
+     * no other input until it has appended the last one, which has {@code hasMore} false.
+     */
+    public long proposeInBatch(
+            final byte kind, final boolean hasMore, final DirectBuffer payload, final int offset, final int length) {
+        if (role instanceof Leader leader) {
+            return leader.append(kind, hasMore, payload, offset, length);
+        }
+        throw Invariant.impossible("leadership ended within an atomic batch");
+    }
+
+    /**
      * Starts a ReadIndex round (thesis 6.4).
      *
      * @return the number that {@link #confirmedRead()} must reach in this term; {@link #NOT_ACCEPTED} if not leader
@@ -285,8 +297,9 @@ public final class Raft {
 
     // The log.
 
-    void appendAsLeader(final byte kind, final DirectBuffer payload, final int offset, final int length) {
-        log.appendEntry(kind, term, wallClockMs, payload, offset, length);
+    void appendAsLeader(
+            final byte kind, final boolean hasMore, final DirectBuffer payload, final int offset, final int length) {
+        log.appendEntry(kind, hasMore, term, wallClockMs, payload, offset, length);
         writes.appended(log.lastRecordSeq(), log.lastIndex());
     }
 
@@ -527,6 +540,15 @@ public final class Raft {
 
     public boolean acceptsProposals() {
         return role instanceof Leader leader && leader.acceptsProposals();
+    }
+
+    /** Returns true on a leader that knows which entries earlier leaders have committed. */
+    public boolean hasCommittedInCurrentTerm() {
+        return role instanceof Leader leader && leader.hasCommittedInCurrentTerm();
+    }
+
+    public boolean acceptsControlEntries() {
+        return role instanceof Leader leader && leader.acceptsControlEntries();
     }
 
     /** Returns true if {@link #sendPending()} has held new entries back for group commit. Their flush may wait too. */

@@ -17,7 +17,7 @@ public interface RaftEffects {
 
     /**
      * Sends the message with entries behind it in one frame. The entries begin at {@code firstIndex}, and are as many
-     * as fit {@code maxBytes}; the first one always fits.
+     * as fit {@code maxBytes}; the first one always fits. An atomic batch counts as one entry.
      *
      * @return index of the last entry that was put into it; {@code firstIndex - 1} if the connection took nothing
      */

@@ -68,8 +68,13 @@ public interface RaftLog {
      *
      * @param kind an entry kind of {@link io.quorumlog.codec.record.RecordKind}
      * @param timestampMs the leader's wall clock; the log keeps timestamps from decreasing
+     * @param hasMore whether the next entry belongs to the same atomic batch
      */
-    void appendEntry(byte kind, long term, long timestampMs, DirectBuffer payload, int offset, int length);
+    void appendEntry(
+            byte kind, boolean hasMore, long term, long timestampMs, DirectBuffer payload, int offset, int length);
+
+    /** Makes room for the records of an atomic batch, so that they go into one file. Call it before the first one. */
+    default void reserveBatch(final int recordBytes) {}
 
     /**
      * Appends a leader's entry byte for byte. If its index is not above {@link #lastIndex()}, it supersedes the entry

@@ -6,6 +6,7 @@ import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.EntryBatch;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
@@ -22,6 +23,10 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.table.Checkpointer;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.writer.Writers;
 import java.util.Comparator;
 import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -59,6 +64,10 @@ public final class Replica implements ReplicaPort {
     private final TrimHistory trims;
     private final RetentionWarnings warnings;
     private final CatchUp catchUp;
+    private final ReplicatedTable table;
+    private final Proposer proposer;
+    private final Checkpointer checkpointer;
+    private final FreshReads freshReads;
     private long nowNs;
     private long wallMs;
     private long seenSeq;
@@ -119,8 +128,26 @@ public final class Replica implements ReplicaPort {
                 nowNs);
         final ReplicaStatus status =
                 new ReplicaStatus(config, log, raft, surroundings, levels, retention, trimmedFiles, nowNs);
+        table = new ReplicatedTable(log, surroundings.tableLimits());
+        log.listen(table);
+        proposer = new Proposer(raft, log, table);
+        checkpointer = new Checkpointer(raft, log, table, proposer, surroundings::onTableLost);
+        freshReads = new FreshReads(config, raft, trace, levels, transport);
+        final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         commands = new ReplicaCommands(
-                config, log, raft, trace, surroundings, events.recent(), levels, retention, status, nowNs);
+                config,
+                log,
+                raft,
+                trace,
+                surroundings,
+                events.recent(),
+                levels,
+                retention,
+                status,
+                proposer,
+                writers,
+                freshReads,
+                nowNs);
         sessions = new Sessions(
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
@@ -132,6 +159,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void time(final long now, final long wallClockMs) {
+        proposer.endBatch();
         nowNs = now;
         wallMs = wallClockMs;
         raft.time(now, wallClockMs);
@@ -141,6 +169,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onDurable(final long durableSeq, final long flushedSeq) {
+        proposer.endBatch();
         log.onFlushed(flushedSeq);
         trace.onDurable(durableSeq);
         raft.onDurable(durableSeq);
@@ -148,6 +177,11 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onPeerMessage(final int from, final PeerMessage message) {
+        proposer.endBatch();
+        if (message instanceof ReadIndexMessage read) {
+            freshReads.onMessage(from, read);
+            return;
+        }
         trace.onMessage(from, message);
         if (message instanceof AppendEntries entries && entries.prevIndex() == 0 && entries.term() >= raft.term()) {
             checkFounding(from, entries);
@@ -230,6 +264,8 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onPeerConnection(final int member, final boolean up) {
+        proposer.endBatch();
+        freshReads.onConnection(member);
         trace.onConnection(member, up);
         events.onConnection(member, up);
         levels.onConnection(member, up);
@@ -244,7 +280,10 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void fireTimers() {
+        proposer.endBatch();
         raft.fireTimers();
+        table.onIteration();
+        checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
             warnings.onIteration(nowNs);
@@ -266,7 +305,11 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void sendPending() {
+        proposer.endBatch();
+        freshReads.sendReplies();
+        freshReads.sendRequest(nowNs);
         raft.sendPending();
+        freshReads.sendReplies();
         events.noteVote();
         measures.onIteration(log.lastIndex(), nowNs);
         if (log.lastRecordSeq() != seenSeq) {
@@ -295,6 +338,9 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
+        if (table.isLoading() || checkpointer.isBusy()) {
+            return nowNs;
+        }
         return Math.min(
                 Math.min(commitMarkDeadlineNs, Math.min(raft.deadlineNs(), sessions.deadlineNs())),
                 Math.min(retention.deadlineNs(), Math.min(markDeadlineNs, shutdownDeadlineNs)));
@@ -325,6 +371,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long lastRecordSeq() {
+        proposer.endBatch(); // A flush never ends within a batch.
         return log.lastRecordSeq();
     }
 
@@ -356,6 +403,10 @@ public final class Replica implements ReplicaPort {
     @Override
     public long lastTimestampMs() {
         return log.lastTimestampMs();
+    }
+
+    public ReplicatedTable table() {
+        return table;
     }
 
     public RoleKind role() {

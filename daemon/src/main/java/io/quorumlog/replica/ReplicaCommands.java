@@ -11,6 +11,8 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
 import org.agrona.DirectBuffer;
 
 /** The node as the clients' sessions see it. */
@@ -27,6 +29,9 @@ final class ReplicaCommands implements ReplicatedLog {
     private final Levels levels;
     private final Retention retention;
     private final ReplicaStatus status;
+    private final Proposer proposer;
+    private final Writers writers;
+    private final FreshReads freshReads;
     private final Membership members;
     private long nowNs;
 
@@ -40,7 +45,13 @@ final class ReplicaCommands implements ReplicatedLog {
             final Levels levels,
             final Retention retention,
             final ReplicaStatus status,
+            final Proposer proposer,
+            final Writers writers,
+            final FreshReads freshReads,
             final long nowNs) {
+        this.proposer = proposer;
+        this.writers = writers;
+        this.freshReads = freshReads;
         this.config = config;
         this.log = log;
         this.raft = raft;
@@ -60,7 +71,17 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long append(final DirectBuffer payload, final int offset, final int length) {
-        return answerOf(raft.propose(payload, offset, length));
+        return answerOf(proposer.append(payload, offset, length));
+    }
+
+    @Override
+    public Proposer proposer() {
+        return proposer;
+    }
+
+    @Override
+    public Writers writers() {
+        return writers;
     }
 
     private long answerOf(final long proposed) {
@@ -82,17 +103,29 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long trim(final long firstIndex) {
+        proposer.endBatch();
         return answerOf(retention.trim(raft, firstIndex, TrimCause.COMMAND, config.memberId()));
     }
 
     @Override
     public long raiseLevel(final int level) {
+        proposer.endBatch();
         return answerOf(levels.raise(raft, level));
     }
 
     @Override
     public int level() {
         return log.level();
+    }
+
+    @Override
+    public int nextLevel() {
+        return log.nextLevel();
+    }
+
+    @Override
+    public long firstIndexAt(final long timestampMs) {
+        return log.firstIndexAt(timestampMs, raft.commitIndex());
     }
 
     @Override
@@ -189,6 +222,16 @@ final class ReplicaCommands implements ReplicatedLog {
         final long read = raft.confirmedRead();
         trace.onReadConfirmed(read);
         return read;
+    }
+
+    @Override
+    public long requestFreshRead() {
+        return freshReads.isSupported() ? freshReads.request() : NOT_LEADER;
+    }
+
+    @Override
+    public long freshRead() {
+        return freshReads.satisfied();
     }
 
     @Override

@@ -22,6 +22,8 @@ final class ReplicaEffects implements RaftEffects {
     private final DiskPressure disks;
     /** The most bytes of entries in one message: no member takes more. */
     private final int maxEntriesBytes;
+    /** The largest first entry of a message. This leaves room for the rest of its atomic batch. */
+    private final int maxFirstBytes;
 
     private final AppendEntries frame = new AppendEntries();
     private final StartLog begin = new StartLog();
@@ -41,6 +43,7 @@ final class ReplicaEffects implements RaftEffects {
         this.levels = levels;
         this.disks = disks;
         maxEntriesBytes = limits.maxFrameBytes() - AppendEntries.LENGTH;
+        maxFirstBytes = Math.max(PeerLimits.MAX_BATCH_BYTES, limits.maxRecordBytes());
     }
 
     @Override
@@ -66,7 +69,7 @@ final class ReplicaEffects implements RaftEffects {
             return firstIndex - 1;
         }
         final int firstBytes = log.reader().recordLength(firstIndex);
-        if (firstBytes > maxEntriesBytes) {
+        if (firstBytes > maxFirstBytes) {
             surroundings.onEntryTooLarge(to, firstIndex, firstBytes - LogRecord.HEADER_LENGTH);
             return firstIndex - 1;
         }

@@ -4,6 +4,7 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.PendingText;
+import io.quorumlog.table.TableLimits;
 
 /**
  * The node that hosts a replica. Supplies the node information that clients can query, and receives the events that an
@@ -46,6 +47,13 @@ public interface ReplicaEnvironment {
 
     /** Called when a retention setting cannot be satisfied. */
     default void onRetentionError(final String text) {}
+
+    /** Called on a leader that has to start with an empty table, because a damaged log was cut off before its checkpoint. */
+    default void onTableLost() {}
+
+    default TableLimits tableLimits() {
+        return TableLimits.DEFAULT;
+    }
 
     /** The current time in microseconds since the Unix epoch. */
     long epochMicros();

@@ -59,13 +59,19 @@ final class TracedLog implements RaftLog {
     @Override
     public void appendEntry(
             final byte kind,
+            final boolean hasMore,
             final long term,
             final long timestampMs,
             final DirectBuffer payload,
             final int offset,
             final int length) {
-        log.appendEntry(kind, term, timestampMs, payload, offset, length);
+        log.appendEntry(kind, hasMore, term, timestampMs, payload, offset, length);
         trace.onAppended("ClientRequest", log.lastIndex(), term, log.lastRecordSeq());
+    }
+
+    @Override
+    public void reserveBatch(final int recordBytes) {
+        log.reserveBatch(recordBytes);
     }
 
     @Override

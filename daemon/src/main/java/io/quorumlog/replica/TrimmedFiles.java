@@ -20,6 +20,7 @@ final class TrimmedFiles {
 
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final String READER = "reader";
+    private static final String CHECKPOINT = "checkpoint";
     private static final String LATER_FILES = "later files";
 
     private final ReplicaConfig config;
@@ -69,7 +70,8 @@ final class TrimmedFiles {
         if (!keptFor.equals(READER)) {
             readSinceNs = nowNs;
         }
-        keptFor = !isKept ? "" : read == needed ? READER : "member " + near;
+        final String otherwise = log.hasFileToDelete() && log.awaitsCheckpoint() ? CHECKPOINT : "";
+        keptFor = !isKept ? otherwise : read == needed ? READER : "member " + near;
         if (isKept) {
             sessions.cutOffReaders(log.firstIndex(), (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
         }

@@ -210,6 +210,7 @@ public final class ClientSession {
 
     private void failLate(final String error) {
         lateError = error;
+        context.abortTransaction();
         interruptActive();
         answerLateError();
     }
@@ -308,7 +309,7 @@ public final class ClientSession {
         final ActiveCommand active = context.active();
         return Math.min(
                 Math.min(pending.deadlineNs(), active == null ? Long.MAX_VALUE : active.deadlineNs()),
-                outcome == Outcome.AFTER_ELECTION ? context.leaderDeadlineNs() : Long.MAX_VALUE);
+                outcome.deadlineNs(context));
     }
 
     /** Whether it must be called on progress, because something is unanswered or a request waits. */
@@ -396,7 +397,7 @@ public final class ClientSession {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            pending.release();
+            context.close();
             sessions.onClose(this);
         }
     }

@@ -15,9 +15,11 @@ import io.quorumlog.command.compat.ConnectionCommands;
 import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.command.compat.SentinelCommands;
 import io.quorumlog.command.compat.Subscriptions;
-import io.quorumlog.command.compat.TransactionCommands;
 import io.quorumlog.command.log.AppendCommands;
 import io.quorumlog.command.log.ReadCommand;
+import io.quorumlog.command.writer.AppendOnceCommands;
+import io.quorumlog.command.writer.TransactionCommands;
+import io.quorumlog.command.writer.WriterCommands;
 
 /** Applies the checks that all commands share, and calls the handler. */
 final class CommandDispatcher {
@@ -26,7 +28,9 @@ final class CommandDispatcher {
     /** @param command null if the request names none */
     static Outcome dispatch(final Command command, final Request request, final CommandContext context) {
         if (command != null && command.is(CommandFlag.PIPELINED) && refusal(command, request, context) == null) {
-            return run(command, request, context);
+            return context.isInTransaction() && command.payloadArgument() > 0
+                    ? TransactionCommands.queue(command, request, context)
+                    : run(command, request, context);
         }
         // All other commands wait for earlier replies, so that a read after an append sees the entry.
         final Outcome turn = context.replyTurn();
@@ -47,7 +51,10 @@ final class CommandDispatcher {
     /** The error for a request that may not run, whatever its arguments say; null if it may. */
     static String refusal(final Command command, final Request request, final CommandContext context) {
         if (context.isInTransaction() && (command == null || !command.is(CommandFlag.ALLOWED_IN_MULTI))) {
-            return TransactionCommands.NOT_RUN;
+            final String refusal = TransactionCommands.refusal(command, context);
+            if (refusal != null) {
+                return refusal;
+            }
         }
         if (context.isResp2Subscriber() && (command == null || !command.is(CommandFlag.ALLOWED_WHEN_SUBSCRIBED))) {
             return Subscriptions.RESTRICTED;
@@ -67,7 +74,7 @@ final class CommandDispatcher {
             ConnectionCommands.beginEcho(context);
             text.answer(request.argumentLength(1));
         } else {
-            context.replies().error(refusal);
+            context.fail(refusal);
             text.skip(request.argumentLength(1));
         }
     }
@@ -81,7 +88,13 @@ final class CommandDispatcher {
         return switch (command) {
             case APPEND -> AppendCommands.append(request, context);
             case APPENDIF -> AppendCommands.appendIf(request, context);
-            case LAST -> AppendCommands.last(context);
+            case LAST -> AppendCommands.last(request, context);
+            case WRITER -> WriterCommands.writer(request, context);
+            case APPENDONCE -> AppendOnceCommands.appendOnce(request, context);
+            case APPENDIFONCE -> AppendOnceCommands.appendIfOnce(request, context);
+            case OUTCOME -> WriterCommands.outcome(request, context);
+            case WRITEREND -> WriterCommands.end(request, context);
+            case WRITERS -> WriterCommands.list(request, context);
             case READ -> ReadCommand.read(request, context);
             case TAIL -> ReadCommand.tail(request, context);
             case STATUS -> StatusCommands.status(request, context);

@@ -45,6 +45,7 @@ public final class Sessions {
     private int seenLeaderId;
     private long seenCommitIndex;
     private long seenConfirmedRead;
+    private long seenFreshRead;
     private boolean seenAcceptsAppends;
     private boolean seenTransferring;
     private long seenEvent;
@@ -223,6 +224,7 @@ public final class Sessions {
         final int leaderId = log.leaderId();
         final long commitIndex = log.commitIndex();
         final long confirmedRead = log.confirmedRead();
+        final long freshRead = log.freshRead();
         final boolean acceptsAppends = log.acceptsAppends();
         final boolean transferring = log.isTransferring();
         final long event = log.events().last();
@@ -231,6 +233,7 @@ public final class Sessions {
                 || leaderId != seenLeaderId
                 || commitIndex != seenCommitIndex
                 || confirmedRead != seenConfirmedRead
+                || freshRead != seenFreshRead
                 || acceptsAppends != seenAcceptsAppends
                 || transferring != seenTransferring
                 || event != seenEvent;
@@ -245,6 +248,7 @@ public final class Sessions {
         seenLeaderId = leaderId;
         seenCommitIndex = commitIndex;
         seenConfirmedRead = confirmedRead;
+        seenFreshRead = freshRead;
         seenAcceptsAppends = acceptsAppends;
         seenTransferring = transferring;
         seenEvent = event;

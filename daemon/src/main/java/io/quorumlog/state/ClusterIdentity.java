@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * All little-endian. {@code level} is that of the cluster from its first entry on. It is left out at the first level;
- * where it is there, the record is of version 2. Allocates, because a cluster needs it only once in its life.
+ * where it is there, it is also the record's version. Allocates, because a cluster needs it only once in its life.
  *
  * @param high upper half of the id; never 0 together with {@code low}
  */
@@ -66,7 +66,8 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
     /** The version of a record with this payload. */
     public static byte recordVersion(final DirectBuffer payload, final int offset, final int length) {
         final int count = Short.toUnsignedInt(payload.getShort(offset + COUNT_OFFSET, LITTLE_ENDIAN));
-        return (byte) (length == IDS_OFFSET + count * SIZE_OF_SHORT ? 1 : 2);
+        final int end = IDS_OFFSET + count * SIZE_OF_SHORT;
+        return length == end ? 1 : FeatureLevel.recordVersion(payload, offset + end);
     }
 
     /** Decodes a payload. Returns null if it is invalid. */

@@ -3,6 +3,7 @@ package io.quorumlog.state;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import org.agrona.DirectBuffer;
 
@@ -10,6 +11,12 @@ import org.agrona.DirectBuffer;
 public final class FeatureLevel extends MonotonicValue {
     FeatureLevel() {
         super(Level.FIRST);
+    }
+
+    /** The version of a record that announces the level at this offset. Programs that lack the level refuse it. */
+    public static byte recordVersion(final DirectBuffer payload, final int offset) {
+        final int level = Short.toUnsignedInt(payload.getShort(offset, LITTLE_ENDIAN));
+        return (byte) Math.max(Level.RETENTION, Math.min(level, LogRecord.VERSION));
     }
 
     @Override

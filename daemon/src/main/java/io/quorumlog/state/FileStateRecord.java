@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code index}, {@code term} and the time are those of the last entry before the file, which is committed.
  * {@code lastClientIndex} is that of the last client entry up to there, 0 if there is none. A section has its kind
  * (2 B), two zeros, its length (4 B), and its bytes; {@code count} tells how many there are. Section 1 holds the
- * members' ids (2 B each). Readers skip unknown sections.
+ * members' ids (2 B each), and section 2 the start of the table's last checkpoint (8 B), if there is one. Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -43,19 +43,22 @@ public final class FileStateRecord {
 
     static final int SECTION_HEADER_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_INT;
     static final int MEMBERS_SECTION = 1;
+    static final int CHECKPOINT_SECTION = 2;
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH =
-            SECTIONS_OFFSET + SECTION_HEADER_LENGTH + Handshake.MAX_MEMBERS * SIZE_OF_SHORT;
+            SECTIONS_OFFSET + 2 * SECTION_HEADER_LENGTH + Handshake.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_LONG;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int membersOffset;
     private int membersLength;
+    private long checkpointStart;
 
     /** Wraps a complete record whose checksum has been verified. */
     public FileStateRecord wrap(final DirectBuffer record) {
         buffer.wrap(record);
         membersOffset = 0;
+        checkpointStart = 0;
         return this;
     }
 
@@ -77,6 +80,11 @@ public final class FileStateRecord {
             if (buffer.getShort(at, LITTLE_ENDIAN) == MEMBERS_SECTION) {
                 membersOffset = at + SECTION_HEADER_LENGTH;
                 membersLength = sectionLength;
+            } else if (buffer.getShort(at, LITTLE_ENDIAN) == CHECKPOINT_SECTION) {
+                if (sectionLength != SIZE_OF_LONG) {
+                    return false;
+                }
+                checkpointStart = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
             }
             at += SECTION_HEADER_LENGTH + sectionLength;
         }
@@ -112,6 +120,11 @@ public final class FileStateRecord {
 
     public long trimmedBefore() {
         return buffer.getLong(TRIMMED_BEFORE_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** See {@link CheckpointStart}. */
+    public long checkpointStart() {
+        return checkpointStart;
     }
 
     public int level() {

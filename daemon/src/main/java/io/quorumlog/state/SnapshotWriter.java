@@ -13,6 +13,7 @@ public final class SnapshotWriter {
     private final FileStateRecord view = new FileStateRecord().wrap(buffer);
     private int length;
     private int sections;
+    private long checkpointStart;
 
     /** Starts a new snapshot. */
     public void begin(final long lastClientIndex) {
@@ -20,6 +21,7 @@ public final class SnapshotWriter {
         buffer.putLong(FileStateRecord.LAST_CLIENT_INDEX_OFFSET, lastClientIndex, LITTLE_ENDIAN);
         length = FileStateRecord.SECTIONS_OFFSET;
         sections = 0;
+        checkpointStart = 0;
     }
 
     void level(final int level) {
@@ -38,6 +40,11 @@ public final class SnapshotWriter {
         ClusterIdentity.encodeMembers(cluster.membership(), buffer, offset);
     }
 
+    void checkpointStart(final long index) {
+        buffer.putLong(addSection(FileStateRecord.CHECKPOINT_SECTION, Long.BYTES), index, LITTLE_ENDIAN);
+        checkpointStart = index;
+    }
+
     /** Appends a section's header, and returns the offset of its content. */
     private int addSection(final int kind, final int contentLength) {
         buffer.putShort(length, (short) kind, LITTLE_ENDIAN);
@@ -49,10 +56,11 @@ public final class SnapshotWriter {
         return offset;
     }
 
-    /** Returns true if a record has the same last client index, trim point and level as this snapshot. */
+    /** Returns true if a record has the same last client index, trim point, checkpoint and level as this snapshot. */
     public boolean agreesWith(final FileStateRecord record) {
         return record.lastClientIndex() == view.lastClientIndex()
                 && record.trimmedBefore() == view.trimmedBefore()
+                && record.checkpointStart() == checkpointStart
                 && record.level() == view.level();
     }
 

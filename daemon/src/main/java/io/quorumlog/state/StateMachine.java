@@ -5,13 +5,14 @@ import org.agrona.DirectBuffer;
 
 /**
  * Passes control entries to the {@link StateComponent}s and assembles their snapshot. Live appends and recovery both
- * use it; client entries bypass it. To add replicated state, add a component here and its kind to {@link RecordKind}.
+ * use it; client and table entries bypass it. To add replicated state, add a component here and its kind to {@link RecordKind}.
  */
 public final class StateMachine {
     private final ClusterState cluster = new ClusterState();
     private final FeatureLevel level = new FeatureLevel();
     private final TrimPoint trimPoint = new TrimPoint();
-    private final StateComponent[] components = {cluster, level, trimPoint};
+    private final CheckpointStart checkpoint = new CheckpointStart();
+    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint};
 
     /** Returns true if startup must read an entry of this kind, because the file headers do not record its effect. */
     public static boolean needsReplay(final byte kind) {
@@ -62,5 +63,9 @@ public final class StateMachine {
 
     public TrimPoint trimPoint() {
         return trimPoint;
+    }
+
+    public CheckpointStart checkpoint() {
+        return checkpoint;
     }
 }

@@ -19,7 +19,10 @@ public final class ErrorCounts {
             "DENIED",
             "EXECABORT",
             "IDONTKNOW",
-            "TRIMMED");
+            "TRIMMED",
+            "SKIPPED",
+            "EXPIRED",
+            "OOM");
 
     private final long[] counts = new long[CODES.size()];
 

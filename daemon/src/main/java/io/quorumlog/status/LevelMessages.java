@@ -35,6 +35,11 @@ public final class LevelMessages {
                 + needed + ": " + obstacle(status, needed);
     }
 
+    /** The same as a sentence, for the end of another error. */
+    public static String needed(final NodeStatus status, final String command, final int needed) {
+        return command + " needs feature level " + needed + ": " + obstacle(status, needed);
+    }
+
     private static String obstacle(final NodeStatus status, final int needed) {
         final NodeStatus.Member older = first(status, member -> isConnectedWithout(member, needed));
         if (older != null) {

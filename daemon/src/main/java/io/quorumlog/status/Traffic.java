@@ -10,6 +10,10 @@ public final class Traffic {
         appends++;
     }
 
+    public void countAppends(final int count) {
+        appends += count;
+    }
+
     public void countRead() {
         reads++;
     }

@@ -17,6 +17,8 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -413,5 +415,35 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     @Override
     public ReplicaFigures figures() {
         return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], null, null);
+    }
+
+    @Override
+    public Proposer proposer() {
+        throw new UnsupportedOperationException("batches are tested with a real replica");
+    }
+
+    @Override
+    public Writers writers() {
+        throw new UnsupportedOperationException("writers are tested with a real replica");
+    }
+
+    @Override
+    public int nextLevel() {
+        return level();
+    }
+
+    @Override
+    public long firstIndexAt(final long timestampMs) {
+        throw new UnsupportedOperationException("timed reads are tested with a real replica");
+    }
+
+    @Override
+    public long requestFreshRead() {
+        return NOT_LEADER;
+    }
+
+    @Override
+    public long freshRead() {
+        return 0;
     }
 }

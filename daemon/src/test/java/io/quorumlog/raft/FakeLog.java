@@ -237,6 +237,7 @@ final class FakeLog implements RaftLog {
     @Override
     public void appendEntry(
             final byte kind,
+            final boolean hasMore,
             final long term,
             final long timestampMs,
             final DirectBuffer payload,

@@ -88,6 +88,7 @@ class RaftAllocationTest {
         @Override
         public void appendEntry(
                 final byte kind,
+                final boolean hasMore,
                 final long term,
                 final long timestampMs,
                 final DirectBuffer payload,

@@ -10,6 +10,8 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -422,5 +424,35 @@ class FakeLog implements ReplicatedLog {
                 speaks[id - 1],
                 speaks[id - 1],
                 id == 3);
+    }
+
+    @Override
+    public Proposer proposer() {
+        throw new UnsupportedOperationException("batches are tested with a real replica");
+    }
+
+    @Override
+    public Writers writers() {
+        throw new UnsupportedOperationException("writers are tested with a real replica");
+    }
+
+    @Override
+    public int nextLevel() {
+        return level();
+    }
+
+    @Override
+    public long firstIndexAt(final long timestampMs) {
+        throw new UnsupportedOperationException("timed reads are tested with a real replica");
+    }
+
+    @Override
+    public long requestFreshRead() {
+        return NOT_LEADER;
+    }
+
+    @Override
+    public long freshRead() {
+        return 0;
     }
 }

@@ -31,19 +31,55 @@ public enum Command {
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("last payload", "appends only if the last client entry has index last (0: empty log)")),
-    READ(arguments(1, 5)
+    WRITER(arguments(0, 2)
+            .first("name")
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY)
+            .help("[name [instance]]", "registers an exactly-once writer and returns its ID and last sequence number")),
+    APPENDONCE(arguments(3, 3)
+            .first("writer")
+            .endsWithPayload()
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED)
+            .help("writer seq payload", "appends exactly once; a repeat returns the first attempt's index")),
+    APPENDIFONCE(arguments(4, 4)
+            .first("writer")
+            .endsWithPayload()
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED)
+            .help("writer seq last payload", "APPENDONCE with the condition of APPENDIF")),
+    OUTCOME(arguments(2, 2)
+            .first("writer")
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY)
+            .help("writer seq", "returns the index of seq, or 0 and gives up all unused numbers up to seq")),
+    WRITEREND(arguments(1, 1)
+            .first("writer")
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY)
+            .help("writer", "removes a writer and frees its name")),
+    WRITERS(arguments(0, 1)
+            .first("after")
+            .flags(IN_CLI)
+            .help("[after]", "lists a page of writers: ID, name, last sequence number, last index")),
+    MULTI(arguments(0, 0).flags(PIPELINED).help("", "starts an atomic batch of appends")),
+    EXEC(arguments(0, 0)
+            .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI)
+            .help("", "appends the whole batch or nothing, and returns the indexes")),
+    DISCARD(arguments(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the batch")),
+    READ(arguments(1, 6)
             .first("from")
             .flags(IN_CLI)
             .help(
-                    "from [COUNT n] [BLOCK ms]",
-                    "reads committed entries from an index; BLOCK waits for one (0: forever)")),
-    TAIL(arguments(1, 1)
+                    "from [COUNT n] [BLOCK ms] [FRESH]",
+                    "reads committed entries from an index, @ms or $; BLOCK waits for one (0: forever)")),
+    TAIL(arguments(1, 2)
             .first("from")
             .flags(IN_CLI)
-            .help("from", "streams entries from an index as they commit, until the next request")),
-    LAST(arguments(0, 0)
+            .help("from [FRESH]", "streams entries from an index, @ms or $ as they commit, until the next request")),
+    LAST(arguments(0, 1)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
-            .help("", "returns the index of the last committed client entry (0: none)")),
+            .help("[FRESH]", "returns the index of the last committed client entry (0: none); with FRESH on any node")),
     PING(arguments(0, 1)
             .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
             .help("[text]", "returns PONG, or the text")),
@@ -84,9 +120,6 @@ public enum Command {
 
     // Only Redis libraries send these, so HELP leaves them out.
     HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
-    MULTI(arguments(0, 0)),
-    EXEC(arguments(0, 0).flags(ALLOWED_IN_MULTI)),
-    DISCARD(arguments(0, 0).flags(ALLOWED_IN_MULTI)),
     WATCH(arguments(1, ANY)),
     UNWATCH(arguments(0, 0)),
     SENTINEL(arguments(1, ANY)),

@@ -10,7 +10,7 @@ public enum CommandFlag {
     ADMIN_WITH_ARGUMENT,
     /** Its argument is echoed, in pieces if it is long. In an inline command it is the rest of the line. */
     ECHOES_TEXT,
-    /** It runs after MULTI, where all other commands are refused. */
+    /** It runs after MULTI, where appends are queued and all other commands are refused. */
     ALLOWED_IN_MULTI,
     /** A RESP2 subscriber may send it. */
     ALLOWED_WHEN_SUBSCRIBED,

@@ -2,6 +2,7 @@ package io.quorumlog.codec.peer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import org.agrona.DirectBuffer;
@@ -12,6 +13,7 @@ import org.agrona.DirectBuffer;
  */
 public final class EntryBatch {
     private final LogRecord entry = new LogRecord();
+    private final LogRecord ahead = new LogRecord();
     private DirectBuffer buffer;
     private int position;
     private int limit;
@@ -39,6 +41,24 @@ public final class EntryBatch {
         return entry;
     }
 
+    /**
+     * Verifies the checksums of the current entry and the rest of its atomic batch, without moving.
+     *
+     * @return the total length of these records, or 0 if one is damaged
+     */
+    public int verifyAtomicBatch(final Crc32c crc) {
+        final int start = position - entry.length();
+        int end = start;
+        do {
+            ahead.wrap(buffer, end, LogRecord.lengthAt(buffer, end, limit - end));
+            if (!ahead.isIntact(crc)) {
+                return 0;
+            }
+            end += ahead.length();
+        } while (ahead.hasMore());
+        return end - start;
+    }
+
     /** What is wrong with the lengths, kinds and order of these bytes, or null. */
     static String invalid(final DirectBuffer source, final int offset, final int length) {
         int done = 0;
@@ -60,11 +80,26 @@ public final class EntryBatch {
             if (kind == RecordKind.CLUSTER && index != 1) {
                 return "entry " + index + " contains a cluster ID, which is allowed only in the first entry";
             }
-            if (!RecordKind.isLengthRight(kind, recordLength - LogRecord.HEADER_LENGTH)) {
+            final int payload = offset + done + LogRecord.HEADER_LENGTH;
+            if (!RecordKind.isWellFormed(kind, source, payload, recordLength - LogRecord.HEADER_LENGTH)) {
                 return "entry " + index + " of kind " + kind + " has " + recordLength + " bytes";
+            }
+            if (LogRecord.hasMore(source, offset + done)
+                    && !isContinued(source, offset + done, recordLength, length - done - recordLength)) {
+                return "the atomic batch of entry " + index + " is incomplete";
             }
             done += recordLength;
         }
         return null;
+    }
+
+    /** Whether a record is followed by the next entry of the same term. */
+    private static boolean isContinued(final DirectBuffer source, final int at, final int length, final int rest) {
+        final int next = at + length;
+        return rest >= LogRecord.HEADER_LENGTH
+                && source.getLong(next + LogRecord.INDEX_OFFSET, LITTLE_ENDIAN)
+                        == source.getLong(at + LogRecord.INDEX_OFFSET, LITTLE_ENDIAN) + 1
+                && source.getLong(next + LogRecord.TERM_OFFSET, LITTLE_ENDIAN)
+                        == source.getLong(at + LogRecord.TERM_OFFSET, LITTLE_ENDIAN);
     }
 }

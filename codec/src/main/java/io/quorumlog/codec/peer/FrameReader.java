@@ -20,6 +20,7 @@ public final class FrameReader {
     private final TimeoutNow timeoutNow = new TimeoutNow();
     private final KeepAlive keepAlive = new KeepAlive();
     private final StartLog startLog = new StartLog();
+    private final ReadIndexMessage readIndex = new ReadIndexMessage();
     private final ClockReading clockReading = new ClockReading();
 
     public FrameReader(final PeerLimits limits) {
@@ -84,6 +85,7 @@ public final class FrameReader {
             case MessageKind.TIMEOUT_NOW -> timeoutNow;
             case MessageKind.KEEP_ALIVE -> keepAlive;
             case MessageKind.START_LOG -> startLog;
+            case MessageKind.READ_INDEX -> readIndex;
             case MessageKind.CLOCK_READING -> clockReading;
             default -> null;
         };

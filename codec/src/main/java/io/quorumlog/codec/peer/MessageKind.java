@@ -10,6 +10,7 @@ public final class MessageKind {
     public static final byte TIMEOUT_NOW = 6;
     public static final byte KEEP_ALIVE = 7;
     public static final byte START_LOG = 8;
+    public static final byte READ_INDEX = 9;
     public static final byte CLOCK_READING = 11;
 
     private MessageKind() {}

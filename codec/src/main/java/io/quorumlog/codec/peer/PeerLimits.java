@@ -10,10 +10,16 @@ import io.quorumlog.codec.record.LogRecord;
  */
 public record PeerLimits(int maxEntryBytes) {
     /**
-     * Most bytes of entries in one message, unless the first entry alone is larger. Large enough that a frame's own
+     * Most bytes of entries in one message, unless the first entry or atomic batch is larger. Large enough that a frame's own
      * cost vanishes.
      */
     public static final int MAX_BATCH_BYTES = 256 * 1024;
+
+    /** Maximum bytes of the records of an atomic batch with several client entries. A frame never splits a batch. */
+    public static final int MAX_ATOMIC_BATCH_BYTES = 400 * 1024;
+
+    /** Room for the table entry that records the writer of a single large entry. */
+    public static final int TABLE_ALLOWANCE_BYTES = 256;
 
     /**
      * Latest term that a frame may name. No cluster holds that many elections, and a member that takes this term can
@@ -35,8 +41,8 @@ public record PeerLimits(int maxEntryBytes) {
         return LogRecord.HEADER_LENGTH + maxEntryBytes;
     }
 
-    /** Largest frame, its length field included: one full batch, or one entry that is larger. */
+    /** Largest frame, its length field included: one atomic batch, or one entry that is larger. */
     public int maxFrameBytes() {
-        return AppendEntries.LENGTH + Math.max(MAX_BATCH_BYTES, maxRecordBytes());
+        return AppendEntries.LENGTH + Math.max(MAX_ATOMIC_BATCH_BYTES, maxRecordBytes() + TABLE_ALLOWANCE_BYTES);
     }
 }

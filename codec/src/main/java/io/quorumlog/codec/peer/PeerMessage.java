@@ -33,6 +33,7 @@ public abstract sealed class PeerMessage
                 TimeoutNow,
                 KeepAlive,
                 StartLog,
+                ReadIndexMessage,
                 ClockReading {
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + SIZE_OF_INT;

@@ -10,8 +10,10 @@ public final class Level {
     public static final int FIRST = 1;
     /** Logs whose oldest entries may be trimmed. */
     public static final int RETENTION = 2;
+    /** The replicated table, exactly-once writers and atomic batches. */
+    public static final int WRITERS = 3;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = RETENTION;
+    public static final int NEWEST = WRITERS;
 
     private Level() {}
 }

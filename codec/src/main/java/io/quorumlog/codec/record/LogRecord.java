@@ -41,7 +41,9 @@ public final class LogRecord {
      */
     public static final int MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
     /** The newest version that this program reads. It writes the oldest one that can say what a record says. */
-    public static final byte VERSION = 2;
+    public static final byte VERSION = 3;
+    /** Flag: the next entry belongs to the same atomic batch. Only in records of version 3 and later. */
+    public static final short MORE = 1;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
 
@@ -84,6 +86,7 @@ public final class LogRecord {
                 headerOffset,
                 kind,
                 RecordKind.version(kind),
+                (short) 0,
                 index,
                 term,
                 timestampMs,
@@ -103,6 +106,7 @@ public final class LogRecord {
             final int headerOffset,
             final byte kind,
             final byte version,
+            final short flags,
             final long index,
             final long term,
             final long timestampMs,
@@ -116,7 +120,7 @@ public final class LogRecord {
         header.putLong(headerOffset + TIMESTAMP_OFFSET, timestampMs, LITTLE_ENDIAN);
         header.putByte(headerOffset + KIND_OFFSET, kind);
         header.putByte(headerOffset + VERSION_OFFSET, version);
-        header.putShort(headerOffset + FLAGS_OFFSET, (short) 0, LITTLE_ENDIAN);
+        header.putShort(headerOffset + FLAGS_OFFSET, flags, LITTLE_ENDIAN);
         crc.reset().update(header, headerOffset + LENGTH_OFFSET, HEADER_LENGTH - LENGTH_OFFSET);
         if (payloadLength > 0) {
             crc.update(payload, payloadOffset, payloadLength);
@@ -158,6 +162,16 @@ public final class LogRecord {
 
     public byte version() {
         return buffer.getByte(VERSION_OFFSET);
+    }
+
+    /** Whether the next entry belongs to the same atomic batch. */
+    public boolean hasMore() {
+        return hasMore(buffer, 0);
+    }
+
+    /** Like {@link #hasMore()}, for the record that begins at {@code offset}. */
+    public static boolean hasMore(final DirectBuffer source, final int offset) {
+        return (source.getShort(offset + FLAGS_OFFSET, LITTLE_ENDIAN) & MORE) != 0;
     }
 
     /** The whole record, header first. */

@@ -1,5 +1,7 @@
 package io.quorumlog.codec.record;
 
+import org.agrona.DirectBuffer;
+
 /**
  * The kinds of record, as the byte that stands in {@link LogRecord#kind()}. Entries (up to {@link #LAST_ENTRY_KIND})
  * take an index and are replicated; the others are a node's own and never leave it.
@@ -15,8 +17,12 @@ public final class RecordKind {
     public static final byte LEVEL = 4;
     /** All entries below an index are gone, once this is committed. */
     public static final byte TRIM = 5;
+    /** Changes to the replicated table: a {@link TableEntry}. */
+    public static final byte TABLE = 6;
+    /** Every row of the table has been written since the index in the payload. Its own index means an empty table. */
+    public static final byte CHECKPOINT = 7;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = TRIM;
+    public static final byte LAST_ENTRY_KIND = CHECKPOINT;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -44,17 +50,23 @@ public final class RecordKind {
         new Row("cluster", 1, ANY_LENGTH),
         new Row("level", 2, Short.BYTES),
         new Row("trim", 2, Long.BYTES),
+        new Row("table", 3, ANY_LENGTH),
+        new Row("checkpoint", 3, Long.BYTES),
     };
 
     private RecordKind() {}
 
-    /** Returns the record version: 1, or 2 for kinds that members of the first {@link Level} do not know. */
+    /** Returns the record version: the {@link Level} that introduced the kind. */
     public static byte version(final byte kind) {
         return (byte) (isEntry(kind) ? ENTRIES[kind - CLIENT].version() : kind == FILE_STATE ? 2 : 1);
     }
 
-    /** Returns false if entries of this kind have a fixed payload length, and it is not this one. */
-    public static boolean isLengthRight(final byte kind, final int payloadLength) {
+    /** Returns false if an entry of this kind can't have a payload of this length or structure. */
+    public static boolean isWellFormed(
+            final byte kind, final DirectBuffer payload, final int offset, final int payloadLength) {
+        if (kind == TABLE) {
+            return TableEntry.isWellFormed(payload, offset, payloadLength);
+        }
         final int expected = isEntry(kind) ? ENTRIES[kind - CLIENT].payloadLength() : ANY_LENGTH;
         return expected == ANY_LENGTH || expected == payloadLength;
     }

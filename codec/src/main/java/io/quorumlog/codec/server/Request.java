@@ -113,8 +113,13 @@ public final class Request {
      * too. So each number has only one spelling, and none is taken for octal.
      */
     public long argumentAsLong(int i) {
-        int length = argumentLength(i);
-        int offset = argumentOffset(i);
+        return argumentAsLong(i, 0);
+    }
+
+    /** Like {@link #argumentAsLong(int)}, for what follows a prefix of the argument. */
+    public long argumentAsLong(int i, int prefixLength) {
+        int length = argumentLength(i) - prefixLength;
+        int offset = argumentOffset(i) + prefixLength;
         if (length == 0 || length > MAX_LONG_DIGITS || (length > 1 && buffer.getByte(offset) == '0')) {
             return NOT_A_NUMBER;
         }

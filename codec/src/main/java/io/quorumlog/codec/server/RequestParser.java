@@ -105,6 +105,8 @@ public final class RequestParser {
     private static final int APPEND_WORD_OFFSET = 8;
     private static final int APPEND_WORD_LENGTH = 6;
 
+    private static final short CR_LF = '\r' | '\n' << Byte.SIZE;
+
     private static final String TLS_REFUSAL = "TLS is not enabled on this connection";
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final byte TLS_MAJOR_VERSION = 3;
@@ -182,7 +184,10 @@ public final class RequestParser {
                 }
                 case ARRAY_LENGTH -> index = digit(buffer.getByte(index), MAX_ARGUMENTS, State.ARRAY_LF, index);
                 case ARRAY_LF -> index = arrayBegins(buffer.getByte(index), index);
-                case BULK_TYPE -> index = bulkType(buffer.getByte(index), index);
+                case BULK_TYPE -> {
+                    index = shortBulks(buffer, offset, index, limit);
+                    index = bulkType(buffer.getByte(index), index);
+                }
                 case BULK_LENGTH -> index = digit(buffer.getByte(index), MAX_BULK_BYTES, State.BULK_LF, index);
                 case BULK_LF -> index = bulkBegins(buffer, offset, index);
                 case BULK_BODY -> {
@@ -357,6 +362,34 @@ public final class RequestParser {
         argumentsLeft = number;
         state = argumentsLeft == 0 ? State.DONE : State.BULK_TYPE;
         return index + 1;
+    }
+
+    /**
+     * Takes whole arguments of up to 99 bytes at once, such as a command word or a number, except the last argument. The
+     * result is the same as a byte at a time. Stops before {@code limit}.
+     */
+    private int shortBulks(DirectBuffer buffer, int offset, int from, int limit) {
+        int index = from;
+        while (argumentsLeft > 1 && !skipping && limit - index > Long.BYTES && buffer.getByte(index) == '$') {
+            int first = buffer.getByte(index + 1) - '0';
+            int second = buffer.getByte(index + 2) - '0';
+            boolean hasTwoDigits = first > 0 && second >= 0 && second <= 9;
+            int body = index + (hasTwoDigits ? 5 : 4);
+            int length = hasTwoDigits ? 10 * first + second : first;
+            int end = body + length + 2;
+            if (first < 0
+                    || first > 9
+                    || end >= limit
+                    || buffer.getShort(body - 2, LITTLE_ENDIAN) != CR_LF
+                    || buffer.getShort(end - 2, LITTLE_ENDIAN) != CR_LF
+                    || end - offset + (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES > maxRequestBytes) {
+                break;
+            }
+            request.add(body - offset, length);
+            argumentsLeft--;
+            index = end;
+        }
+        return index;
     }
 
     private int bulkType(byte b, int index) {

@@ -1,11 +1,13 @@
 package io.quorumlog.command.log;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 
@@ -37,12 +39,30 @@ public final class AppendCommands {
         return outcome;
     }
 
-    public static Outcome last(final CommandContext context) {
+    public static Outcome last(final Request request, final CommandContext context) {
+        if (request.argumentCount() > 1) {
+            return ReadOptions.isFresh(request, 1)
+                    ? lastFresh(context)
+                    : context.fail(Errors.wrongNumberOfArguments(Command.LAST));
+        }
         final Outcome outcome = afterConfirmedRead(Reply.LAST, context);
         if (outcome == Outcome.TAKEN && context.log().isLeader()) {
             context.node().traffic().countRead();
         }
         return outcome;
+    }
+
+    private static Outcome lastFresh(final CommandContext context) {
+        final Outcome turn = context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        if (!context.isFresh()) {
+            return context.awaitFresh();
+        }
+        context.node().traffic().countRead();
+        context.replies().integer(context.log().committedClientIndex());
+        return Outcome.TAKEN;
     }
 
     private static Outcome appendArgument(final Request request, final int payload, final CommandContext context) {

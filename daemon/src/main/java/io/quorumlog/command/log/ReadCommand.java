@@ -1,5 +1,6 @@
 package io.quorumlog.command.log;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
@@ -29,6 +30,8 @@ public final class ReadCommand implements ActiveCommand {
         BROKEN
     }
 
+    private static final long NO_TIME = -1;
+
     private final CommandContext context;
     private final ReplicatedLog log;
     private final ReplyOutput output;
@@ -37,6 +40,8 @@ public final class ReadCommand implements ActiveCommand {
 
     private State state = State.OVER;
     private boolean isFromFirst; // starts at whichever entry is the first when one arrives
+
+    private long fromMs = NO_TIME; // starts at the first entry with this timestamp, and there is none yet
 
     private boolean awaitsRoom; // entries were held up by the output
     private long most; // READ: entries wanted at most
@@ -58,18 +63,28 @@ public final class ReadCommand implements ActiveCommand {
         if (error != null) {
             return context.fail(error);
         }
+        if (options.isFresh() && !context.isFresh()) {
+            return context.awaitFresh();
+        }
         final ReadCommand command = of(context);
         command.startRead(options, context.arrivedNs());
         return context.continueWith(command);
     }
 
     public static Outcome tail(final Request request, final CommandContext context) {
-        final long from = request.argumentAsLong(1);
-        if (from == Request.NOT_A_NUMBER) {
-            return context.fail(Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE));
+        if (request.argumentCount() > 2 && !ReadOptions.isFresh(request, 2)) {
+            return context.fail(Errors.wrongNumberOfArguments(Command.TAIL));
+        }
+        final ReadOptions options = context.node().readOptions();
+        final String error = options.parse(request);
+        if (error != null) {
+            return context.fail(error);
+        }
+        if (options.isFresh() && !context.isFresh()) {
+            return context.awaitFresh();
         }
         final ReadCommand command = of(context);
-        command.startTail(from);
+        command.startTail(options);
         return context.continueWith(command);
     }
 
@@ -133,7 +148,7 @@ public final class ReadCommand implements ActiveCommand {
     // READ.
 
     private void startRead(final ReadOptions options, final long arrivedNs) {
-        seek(options.from());
+        seek(options);
         most = options.count();
         if (endTrimmed() || beginReply()) {
             return;
@@ -147,9 +162,20 @@ public final class ReadCommand implements ActiveCommand {
         endBlocked();
     }
 
-    private void seek(final long from) {
-        isFromFirst = from == 0;
-        reader.seek(Math.max(1, from));
+    private void seek(final ReadOptions options) {
+        final ReadOptions.Start start = options.start();
+        isFromFirst = start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0);
+        fromMs = start == ReadOptions.Start.TIME ? options.from() : NO_TIME;
+        reader.seek(start == ReadOptions.Start.END ? log.commitIndex() + 1 : Math.max(1, options.from()));
+        seekTime();
+    }
+
+    /** Passes over committed entries that are too old. Timestamps never decrease, so this ends at the first that is not. */
+    private void seekTime() {
+        if (fromMs != NO_TIME) {
+            reader.seek(log.firstIndexAt(fromMs));
+            fromMs = reader.nextIndex() > log.commitIndex() ? fromMs : NO_TIME;
+        }
     }
 
     /**
@@ -213,8 +239,8 @@ public final class ReadCommand implements ActiveCommand {
 
     // TAIL.
 
-    private void startTail(final long from) {
-        seek(from);
+    private void startTail(final ReadOptions options) {
+        seek(options);
         if (endTrimmed()) {
             return;
         }
@@ -260,6 +286,7 @@ public final class ReadCommand implements ActiveCommand {
     /** After the output was full, it writes nothing until {@link #onRoom}. */
     @Override
     public void resume() {
+        seekTime();
         if (state == State.BLOCKED) {
             if (!endTrimmed() && !beginReply()) {
                 endBlocked();

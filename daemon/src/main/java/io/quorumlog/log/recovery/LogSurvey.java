@@ -36,6 +36,9 @@ public final class LogSurvey {
     private long indexBefore;
     private long records;
     private long entryRecords;
+    // The records of an atomic batch count only when its last one has been read.
+    private long batchPosition;
+    private int batchRecords;
     private LogState state;
     private RecoveryReport report;
     private StorageException damage;
@@ -96,22 +99,29 @@ public final class LogSurvey {
             }
             surveys.add(new FileSurvey(RecordStream.file(position)));
         }
+        if (batchRecords++ == 0) {
+            batchPosition = position;
+        }
+        if (RecordKind.isEntry(kind) && record.hasMore()) {
+            return;
+        }
         final FileSurvey survey = surveys.get(surveys.size() - 1);
-        survey.records++;
-        records++;
+        survey.records += batchRecords;
+        records += batchRecords;
         lastPosition = position;
         if (RecordKind.isEntry(kind)) {
-            onEntry(survey, position, record.index());
+            onEntries(survey, record.index() - batchRecords + 1, record.index());
         }
+        batchRecords = 0;
     }
 
-    private void onEntry(final FileSurvey survey, final long position, final long index) {
-        if (index <= lastIndex) {
-            truncations.add(position, index);
+    private void onEntries(final FileSurvey survey, final long firstIndex, final long index) {
+        if (firstIndex <= lastIndex) {
+            truncations.add(batchPosition, firstIndex);
         }
         lastIndex = index;
-        entryRecords++;
-        survey.lowestIndex = Math.min(survey.lowestIndex, index);
+        entryRecords += batchRecords;
+        survey.lowestIndex = Math.min(survey.lowestIndex, firstIndex);
         survey.highestIndex = Math.max(survey.highestIndex, index);
     }
 
@@ -192,6 +202,13 @@ public final class LogSurvey {
 
     /** Number of live client entries from {@link #firstIndex()} on. */
     public long clientEntries() {
+        if (state.hasTable()) {
+            final long[] count = {0};
+            visitEntries(firstIndex(), lastIndex(), (entry, superseded) -> {
+                count[0] += entry.kind() == RecordKind.CLIENT && !superseded ? 1 : 0;
+            });
+            return count[0];
+        }
         final IndexList others = state.nonClients();
         return state.lastIndex() - firstIndex() + 1 - (others.size() - others.countBelow(firstIndex()));
     }

@@ -51,6 +51,8 @@ final class RecordReplay {
 
     private boolean isEveryIndexValid = true;
     private long flushedBefore;
+    private long batchPosition = RecordStream.NONE;
+    private long indexBeforeBatch;
 
     /** @param stored view of the record to apply next */
     RecordReplay(
@@ -80,6 +82,9 @@ final class RecordReplay {
             throw damaged(file, offset, "a record follows the file index");
         }
         final byte kind = record.kind();
+        if (isInBatch() && (!RecordKind.isEntry(kind) || record.index() != nextIndex())) {
+            throw damaged(file, offset, "an atomic batch is interrupted");
+        }
         marked = false;
         switch (kind) {
             case RecordKind.HARD_STATE -> applyHardState(file, offset, bytes);
@@ -103,7 +108,7 @@ final class RecordReplay {
         if (index <= state.baseIndex() || index > nextIndex()) {
             throw damaged(file, offset, "entry " + index + " leaves a gap in the log");
         }
-        if (!RecordKind.isLengthRight(record.kind(), record.payloadLength())) {
+        if (!RecordKind.isWellFormed(record.kind(), record.buffer(), LogRecord.HEADER_LENGTH, record.payloadLength())) {
             throw damaged(
                     file, offset, "entry " + index + " has an invalid length of " + record.payloadLength() + " bytes");
         }
@@ -115,6 +120,12 @@ final class RecordReplay {
         }
         if (record.term() < Math.max(1, state.terms().termAt(index - 1)) || record.term() > state.term()) {
             throw damaged(file, offset, "entry " + index + " has invalid term " + record.term());
+        }
+        if (!record.hasMore()) {
+            batchPosition = RecordStream.NONE;
+        } else if (!isInBatch()) {
+            batchPosition = RecordStream.position(file, offset);
+            indexBeforeBatch = state.lastIndex();
         }
         state.entry(
                 record.kind(),
@@ -292,7 +303,17 @@ final class RecordReplay {
 
     /** Index of the last entry before the damage, or 0 if the files read are not a valid start of a log. */
     long lastIntactIndex() {
-        return isPrefixMissing && !isPriorStateKnown ? 0 : state.lastIndex();
+        return isPrefixMissing && !isPriorStateKnown ? 0 : isInBatch() ? indexBeforeBatch : state.lastIndex();
+    }
+
+    /** Whether the last applied record is an entry of an atomic batch, and not its last one. */
+    boolean isInBatch() {
+        return batchPosition != RecordStream.NONE;
+    }
+
+    /** Position of the first entry of that batch. */
+    long batchPosition() {
+        return batchPosition;
     }
 
     /** Whether the first file read has a snapshot of the log before it. */

@@ -42,6 +42,8 @@ import java.util.Arrays;
  * newest file is lost with that file, so a separate {@linkplain StoredFiles#flushedBefore() flush marker} is kept as
  * well.
  *
+ * <p>A log never ends within an atomic batch. If the hole is in one, the torn tail or the damage starts at its first entry.
+ *
  * <p>The exception reports where the damage starts, so that the owner of the files can
  * {@linkplain RecoveredLog#withLostEntries truncate there}.
  *
@@ -79,6 +81,9 @@ public final class Recovery {
     private final StoredRecord stored;
     private final RecordReplay replay;
     private final TornTail tornTail;
+    private final NodeIdentity identity;
+    /** Position of an incomplete atomic batch that an earlier pass has found at the end of the log. */
+    private long tornBatch = RecordStream.NONE;
 
     private Recovery(
             final StoredFiles files,
@@ -93,6 +98,7 @@ public final class Recovery {
             throw new IllegalArgumentException("filesRead=" + filesRead);
         }
         this.files = files;
+        this.identity = identity;
         this.foundNumbers = foundNumbers;
         this.filesRead = filesRead;
         this.isVerification = isVerification;
@@ -257,8 +263,20 @@ public final class Recovery {
             return read();
         } catch (final DamagedLogException e) {
             final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
+            if (replay.isInBatch()) {
+                throw new DamagedLogException(
+                        e.getMessage(), replay.batchPosition(), isStartValid ? replay.lastIntactIndex() : 0);
+            }
             throw isStartValid ? e : new DamagedLogException(e.getMessage(), e.position(), 0);
         }
+    }
+
+    /** Applied entries can't be undone, so this reads the log again and stops before the incomplete batch. */
+    private RecoveredLog withoutTornBatch() {
+        final Recovery again =
+                new Recovery(files, foundNumbers, identity, RecordObserver.NONE, filesRead, false, isReset, isCut);
+        again.tornBatch = replay.batchPosition();
+        return again.run();
     }
 
     private RecoveredLog read() {
@@ -278,6 +296,9 @@ public final class Recovery {
                     "a file is missing between " + files.name(numbers[numbers.length - 1]) + " and " + files.name(next),
                     RecordStream.position(next, 0),
                     state.lastIndex());
+        }
+        if (replay.isInBatch()) {
+            return withoutTornBatch();
         }
         if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixTrimmed()) {
             throw replay.missingPrefix(numbers[0], 0, state.baseIndex());
@@ -339,6 +360,9 @@ public final class Recovery {
                 }
                 if (!stored.isIntact(scan.record())) {
                     return tear(file, scan, offset, first, "the checksum is wrong");
+                }
+                if (RecordStream.position(number, offset) == tornBatch) {
+                    return tear(file, scan, offset, false, "an atomic batch is incomplete");
                 }
                 stored.checkVersion(number, offset);
                 if (first && stored.record().kind() != RecordKind.FILE_HEADER) {

@@ -305,7 +305,18 @@ final class CommittedTailerTest {
         final int length = payload.capacity();
         final UnsafeBuffer record = new UnsafeBuffer(new byte[LogRecord.HEADER_LENGTH + length]);
         LogRecord.encodeHeader(
-                record, 0, RecordKind.CLIENT, (byte) version, index, term, 2000, payload, 0, length, new Crc32c());
+                record,
+                0,
+                RecordKind.CLIENT,
+                (byte) version,
+                (short) 0,
+                index,
+                term,
+                2000,
+                payload,
+                0,
+                length,
+                new Crc32c());
         record.putBytes(LogRecord.HEADER_LENGTH, payload, 0, length);
         return record;
     }

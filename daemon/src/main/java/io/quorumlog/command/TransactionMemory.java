@@ -1,0 +1,63 @@
+package io.quorumlog.command;
+
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the heap that all open transactions hold. One that gets no memory waits. The oldest always gets it, so they can't
+ * all wait for each other, and is aborted if it keeps others waiting for long.
+ */
+final class TransactionMemory {
+    static final int SHARED_BYTES = 8 * 1024 * 1024;
+    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int FIRST_BYTES = 1024;
+    /** Buffers double up to this size, which holds any batch of several entries. */
+    private static final int BATCH_BYTES = 272 * 1024;
+
+    static final byte[] NOTHING = {};
+
+    /** Oldest first. */
+    private final Set<Transaction> holders = new LinkedHashSet<>();
+
+    private long takenBytes;
+    /** A released buffer, so that one client's transactions reuse it. */
+    private byte[] spare = NOTHING;
+
+    /** Returns a buffer of at least this size with the contents of the old one, or null if the transaction must wait. */
+    byte @Nullable [] grow(final Transaction transaction, final byte[] old, final int needed, final long nowNs) {
+        final boolean takesSpare = spare.length >= needed;
+        final int doubled = Math.min(BATCH_BYTES, Math.max(FIRST_BYTES, 2 * old.length));
+        final int size = takesSpare ? spare.length : Math.max(needed, doubled);
+        while (takenBytes + size - old.length > SHARED_BYTES && !holders.isEmpty()) {
+            final Transaction oldest = holders.iterator().next();
+            if (oldest == transaction) {
+                break;
+            }
+            if (nowNs - oldest.beganNs() < PATIENCE_NS) {
+                return null;
+            }
+            oldest.abort("the transaction was open for too long while others needed its memory; try again");
+        }
+        holders.add(transaction);
+        takenBytes += size - old.length;
+        if (!takesSpare) {
+            return Arrays.copyOf(old, size);
+        }
+        final byte[] taken = spare;
+        spare = NOTHING;
+        System.arraycopy(old, 0, taken, 0, old.length);
+        return taken;
+    }
+
+    void release(final Transaction transaction, final byte[] buffer) {
+        holders.remove(transaction);
+        takenBytes -= buffer.length;
+        if (buffer.length > spare.length && buffer.length <= BATCH_BYTES) {
+            spare = buffer;
+        }
+    }
+}

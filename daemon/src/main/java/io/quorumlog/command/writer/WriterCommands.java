@@ -1,0 +1,174 @@
+package io.quorumlog.command.writer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.writer.RunSearch;
+import io.quorumlog.writer.WriterInfo;
+import io.quorumlog.writer.WriterRegistry;
+import io.quorumlog.writer.Writers;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** WRITER, WRITEREND, OUTCOME and WRITERS. */
+public final class WriterCommands {
+    private static final int MAX_INSTANCE_LENGTH = 64;
+    /** Upper bound on the bytes of one writer in the reply to WRITERS. */
+    private static final int LISTED_BYTES = 80 + WriterRegistry.MAX_NAME_LENGTH;
+
+    private WriterCommands() {}
+
+    public static Outcome writer(final Request request, final CommandContext context) {
+        final String error = invalidRegistration(request);
+        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("WRITER", context);
+        if (refusal != null) {
+            return refusal;
+        }
+        final String name = request.argumentCount() > 1 ? new String(request.argumentBytes(1), US_ASCII) : "";
+        final long instance = request.argumentCount() > 2 ? hash(request.argumentBytes(2)) : 0;
+        final WriterRegistry registry = context.log().writers().registry();
+        final WriterInfo holder = name.isEmpty() ? null : registry.named(name);
+        if (holder != null && instance != 0 && holder.instance() == instance) {
+            return DeferredReply.read(idAndLastSeq(holder), context);
+        }
+        if (holder == null && !name.isEmpty() && !registry.hasRoomForName()) {
+            final String full = "OOM the cluster has reached its limit of " + registry.maxNamed()
+                    + " named writers; list them with WRITERS, and remove unused ones with WRITEREND";
+            return DeferredReply.error(full, 0, 0, context);
+        }
+        final WriterInfo writer = registry.register(name, instance);
+        return writer == null ? Outcome.AFTER_APPENDS_RESUME : DeferredReply.write(idAndLastSeq(writer), context);
+    }
+
+    private static @Nullable String invalidRegistration(final Request request) {
+        if (request.argumentCount() > 1 && !isName(request)) {
+            return "ERR a writer's name must have 1 to " + WriterRegistry.MAX_NAME_LENGTH
+                    + " printable ASCII characters without spaces, not '" + request.echo(1) + "'";
+        }
+        if (request.argumentCount() > 2
+                && (request.argumentLength(2) == 0 || request.argumentLength(2) > MAX_INSTANCE_LENGTH)) {
+            return "ERR instance must have 1 to " + MAX_INSTANCE_LENGTH + " bytes, not " + request.argumentLength(2);
+        }
+        return null;
+    }
+
+    private static boolean isName(final Request request) {
+        final int length = request.argumentLength(1);
+        boolean isName = length >= 1 && length <= WriterRegistry.MAX_NAME_LENGTH;
+        for (int i = 0; isName && i < length; i++) {
+            final byte character = request.buffer().getByte(request.argumentOffset(1) + i);
+            isName = character > ' ' && character <= '~';
+        }
+        return isName;
+    }
+
+    /** Never 0. */
+    private static long hash(final byte[] instance) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(instance))
+                            .getLong()
+                    | 1;
+        } catch (final NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    private static Consumer<Replies> idAndLastSeq(final WriterInfo writer) {
+        return replies -> {
+            replies.arrayHeader(2);
+            replies.integer(writer.id());
+            replies.integer(writer.lastSeq());
+        };
+    }
+
+    public static Outcome end(final Request request, final CommandContext context) {
+        final long writer = request.argumentAsLong(1);
+        final String error = WriterChecks.syntax(request, writer, 1);
+        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("WRITEREND", context);
+        if (refusal != null) {
+            return refusal;
+        }
+        final WriterRegistry registry = context.log().writers().registry();
+        final WriterInfo holder = registry.holderOf(writer);
+        if (holder == null) {
+            return DeferredReply.read(Replies::ok, context);
+        }
+        if (holder.id() != writer) {
+            return DeferredReply.error(WriterChecks.expired(writer, context), 0, 0, context);
+        }
+        return registry.remove(holder) ? DeferredReply.write(Replies::ok, context) : Outcome.AFTER_APPENDS_RESUME;
+    }
+
+    /**
+     * The answer 0 is final: it is sent only when an entry is committed that takes the writer's last number to or beyond
+     * this one, and every later leader has that entry.
+     */
+    public static Outcome outcome(final Request request, final CommandContext context) {
+        final long writer = request.argumentAsLong(1);
+        final long seq = request.argumentAsLong(2);
+        final String error = WriterChecks.syntax(request, writer, seq);
+        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("OUTCOME", context);
+        if (refusal != null) {
+            return refusal;
+        }
+        final Writers writers = context.log().writers();
+        if (!writers.select(writer)) {
+            return DeferredReply.error(WriterChecks.expired(writer, context), 0, 0, context);
+        }
+        if (seq > writers.lastSeq()) {
+            return writers.giveUp(seq)
+                    ? DeferredReply.write(replies -> replies.integer(0), context)
+                    : Outcome.AFTER_APPENDS_RESUME;
+        }
+        final long index = WriterChecks.find(seq, context);
+        return index >= RunSearch.SKIPPED
+                ? DeferredReply.read(replies -> replies.integer(index), context)
+                : WriterChecks.notFound(index, 0, seq, context);
+    }
+
+    /** Lists as many writers as the output has room for. */
+    public static Outcome list(final Request request, final CommandContext context) {
+        final long after = request.argumentCount() > 1 ? request.argumentAsLong(1) : 0;
+        if (after != 0 && !WriterChecks.isId(after)) {
+            return context.fail(Errors.notInRange("after", request, 1, 0, WriterRegistry.ID_LIMIT - 1));
+        }
+        final Writers writers = context.log().writers();
+        if (!writers.isReady()) {
+            return context.log().nowNs() < context.leaderDeadlineNs()
+                    ? context.retryIn(WriterChecks.POLL_NS)
+                    : context.fail("NOLEADER this node has not loaded the writers yet; try again shortly");
+        }
+        final int most = Math.max(ReplyOutput.LEAST_ROOM_BYTES, context.output().room()) / LISTED_BYTES;
+        final List<WriterInfo> page = new ArrayList<>();
+        for (WriterInfo next = writers.registry().after(after);
+                next != null && page.size() < most;
+                next = writers.registry().after(next.id())) {
+            page.add(next);
+        }
+        context.replies().arrayHeader(page.size());
+        page.forEach(writer -> describe(writer, context.replies()));
+        return Outcome.TAKEN;
+    }
+
+    private static void describe(final WriterInfo writer, final Replies replies) {
+        replies.arrayHeader(4);
+        replies.integer(writer.id());
+        if (writer.isNamed()) {
+            replies.bulk(writer.name());
+        } else {
+            replies.nullBulk();
+        }
+        replies.integer(writer.lastSeq());
+        replies.integer(writer.lastIndex());
+    }
+}

@@ -1,0 +1,168 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.peer.ReadIndexMessage;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import java.util.Arrays;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Linearizable reads on any member (thesis 6.4). The member asks the leader for its commit index. The leader replies once
+ * a majority has confirmed its leadership, and the read may run when the member has committed that index. One request is
+ * in flight at a time, and serves all reads that arrived before it was sent. A leader asks itself.
+ */
+final class FreshReads {
+    /** A member's request that waits for this leader's confirmation. */
+    private static final class Pending {
+        long id;
+        long term;
+        /** 0 if there is no request. */
+        long round;
+        /** 0 if the leader had not yet committed in its term when the request arrived. */
+        long index;
+    }
+
+    private final ReplicaConfig config;
+    private final Membership members;
+    private final Raft raft;
+    private final CoreTrace trace;
+    private final Levels levels;
+    private final PeerTransport transport;
+    private final ReadIndexMessage message = new ReadIndexMessage();
+    private final Pending[] pending;
+    private boolean hasPending;
+
+    // Request IDs: wanted >= sent >= answered >= satisfied, except that a resend may take sent beyond wanted.
+    private long wanted;
+    private long sent;
+    private long answered;
+    private long satisfied;
+    private long answeredIndex;
+
+    private int sentTo;
+    private long sentTerm;
+    private long sentNs;
+
+    FreshReads(
+            final ReplicaConfig config,
+            final Raft raft,
+            final CoreTrace trace,
+            final Levels levels,
+            final PeerTransport transport) {
+        this.config = config;
+        this.raft = raft;
+        this.trace = trace;
+        this.levels = levels;
+        this.transport = transport;
+        members = config.membership();
+        pending = new Pending[members.size()];
+        Arrays.setAll(pending, slot -> new Pending());
+        // A random start, so that a reply to an earlier process is never taken for one to this process.
+        sent = config.newClusterIdLow() >>> 2;
+        wanted = sent;
+        answered = sent;
+        satisfied = sent;
+    }
+
+    /** False if the leader runs a version that does not answer such requests. */
+    boolean isSupported() {
+        return raft.leaderId() == Raft.NONE || levels.supports(raft.leaderId()) >= Level.WRITERS;
+    }
+
+    /** Returns the number that {@link #satisfied()} reaches when this member has all entries committed before this call. */
+    long request() {
+        wanted = sent + 1;
+        return wanted;
+    }
+
+    long satisfied() {
+        if (raft.commitIndex() >= answeredIndex) {
+            satisfied = answered;
+        }
+        return satisfied;
+    }
+
+    void onMessage(final int from, final ReadIndexMessage received) {
+        if (received.isRequest()) {
+            onRequest(from, received.id());
+        } else {
+            onReply(received.id(), received.index());
+        }
+    }
+
+    void onConnection(final int member) {
+        pending[members.slotOf(member)].round = 0;
+        sentTo = sentTo == member ? Raft.NONE : sentTo;
+    }
+
+    /** Called before Raft sends its messages, so that a round that confirms the leader starts in the same iteration. */
+    void sendRequest(final long nowNs) {
+        if (wanted > answered && isRequestDue(nowNs)) {
+            sentTo = raft.leaderId();
+            sentTerm = raft.term();
+            sentNs = nowNs;
+            send(sentTo, ++sent, 0);
+        }
+    }
+
+    private boolean isRequestDue(final long nowNs) {
+        final boolean isLost =
+                sentTo != raft.leaderId() || sentTerm != raft.term() || nowNs - sentNs >= config.electionTimeoutNs();
+        return (sent == answered || isLost) && satisfied() == answered && raft.leaderId() != Raft.NONE && isSupported();
+    }
+
+    private void onRequest(final int from, final long id) {
+        if (raft.role() == RoleKind.LEADER) {
+            final Pending request = pending[members.slotOf(from)];
+            request.id = id;
+            request.term = raft.term();
+            request.index = raft.hasCommittedInCurrentTerm() ? raft.commitIndex() : 0;
+            request.round = raft.requestRead();
+            trace.onReadRequested(request.round);
+            hasPending = true;
+        }
+    }
+
+    /** Called before {@link #sendRequest}, and again after Raft has sent its messages, for a cluster of one. */
+    void sendReplies() {
+        if (!hasPending) {
+            return;
+        }
+        final long confirmed = raft.confirmedRead();
+        trace.onReadConfirmed(confirmed);
+        hasPending = false;
+        for (int slot = 0; slot < pending.length; slot++) {
+            final Pending request = pending[slot];
+            if (request.term != raft.term() || raft.role() != RoleKind.LEADER) {
+                request.round = 0;
+            } else if (request.round != 0 && confirmed >= request.round) {
+                request.round = 0;
+                send(members.id(slot), request.id, request.index != 0 ? request.index : raft.commitIndex());
+            }
+            hasPending |= request.round != 0;
+        }
+    }
+
+    private void onReply(final long id, final long index) {
+        if (id > answered && id <= sent && satisfied() == answered) {
+            answered = id;
+            answeredIndex = index;
+        }
+    }
+
+    private void send(final int to, final long id, final long index) {
+        if (to != config.memberId()) {
+            final MutableDirectBuffer target = transport.claim(to, ReadIndexMessage.LENGTH);
+            if (target != null) {
+                message.wrapAndEncode(target, transport.claimedOffset(), config.memberId(), id, index);
+                transport.commit(ReadIndexMessage.LENGTH);
+            }
+        } else if (index == 0) {
+            onRequest(to, id);
+        } else {
+            onReply(id, index);
+        }
+    }
+}

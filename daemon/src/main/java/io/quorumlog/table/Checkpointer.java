@@ -1,0 +1,105 @@
+package io.quorumlog.table;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Makes a leader append all rows again, a slice per iteration, and then a {@code CHECKPOINT} entry with the index at which
+ * it began. That bounds the time to load the table, and lets members delete the files before that index.
+ */
+public final class Checkpointer {
+    /** The log must have grown by this multiple of the table, so that checkpoints add at most a quarter to it. */
+    private static final int GROWTH_FACTOR = 4;
+
+    // The pause between two checkpoints, for applications that trim after every entry.
+    private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(1) / (512 * 1024);
+
+    private static final long IDLE = 0;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final ReplicatedTable table;
+    private final Proposer proposer;
+    private final Runnable onTableLost;
+    private final TableEntryBuilder slice = new TableEntryBuilder();
+    private final Row row = new Row();
+    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+
+    private int lastKeyLength;
+    private long start = IDLE;
+    private long term;
+    private long notBeforeNs = Long.MIN_VALUE;
+
+    /** {@code onTableLost} runs if the log lacks a whole checkpoint, which only cutting off a damaged log can cause. */
+    public Checkpointer(
+            final Raft raft,
+            final ReplicaLog log,
+            final ReplicatedTable table,
+            final Proposer proposer,
+            final Runnable onTableLost) {
+        this.raft = raft;
+        this.log = log;
+        this.table = table;
+        this.proposer = proposer;
+        this.onTableLost = onTableLost;
+    }
+
+    /** Takes the next step, if one is due. No batch may be open. */
+    public void onIteration(final long nowNs) {
+        if (log.checkpointStart() == 0 || table.isLoading() || !raft.acceptsControlEntries()) {
+            return;
+        }
+        if (raft.term() != term) {
+            term = raft.term();
+            start = IDLE;
+        }
+        if (!table.isReady()) {
+            onTableLost.run();
+            proposer.beginTable();
+            return;
+        }
+        if (start == IDLE && nowNs >= notBeforeNs && isDue()) {
+            start = log.lastIndex() + 1;
+            lastKeyLength = 0;
+        }
+        if (start != IDLE && !appendSlice()) {
+            proposer.endCheckpoint(start);
+            start = IDLE;
+            notBeforeNs = nowNs + MIN_PAUSE_NS + table.rows().bytes() * PAUSE_NS_PER_BYTE;
+        }
+    }
+
+    private boolean isDue() {
+        final long last = log.checkpointStart();
+        return log.nextFirstIndex() > last
+                || log.closedBytesFrom(last) > GROWTH_FACTOR * table.rows().bytes();
+    }
+
+    /** Returns false if no rows are left. */
+    private boolean appendSlice() {
+        final RowMap rows = table.rows();
+        if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {
+            return false;
+        }
+        slice.clear();
+        do {
+            slice.add(TableEntry.PUT, row.buffer(), row.keyOffset(), row.keyLength(), row.valueLength());
+            slice.setValue(row.buffer(), row.valueOffset(), row.valueLength());
+            lastKey.putBytes(0, row.buffer(), row.keyOffset(), row.keyLength());
+            lastKeyLength = row.keyLength();
+        } while (slice.length() < table.limits().checkpointSliceBytes() && rows.next(row));
+        raft.proposeControl(RecordKind.TABLE, slice.finish(log.lastClientIndex()), 0, slice.length());
+        return true;
+    }
+
+    /** Whether the next iteration should not wait. */
+    public boolean isBusy() {
+        return start != IDLE && raft.role() == RoleKind.LEADER && raft.term() == term && raft.acceptsControlEntries();
+    }
+}

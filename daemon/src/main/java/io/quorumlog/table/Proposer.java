@@ -1,0 +1,143 @@
+package io.quorumlog.table;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Appends a leader's client entries and table changes as atomic batches. A change takes effect in the table at once. The
+ * batch then stays open for the other requests of the iteration, and one table entry at its end records all their changes.
+ *
+ * <p>{@link #reserve} is the only step that can fail, because there is no undo. The owner calls {@link #endBatch} before
+ * it passes any other input to Raft.
+ */
+public final class Proposer {
+    /** Size up to which an open batch takes further requests. */
+    private static final int SHARED_BATCH_BYTES = 96 * 1024;
+
+    private static final int EMPTY_TABLE_ENTRY_BYTES = LogRecord.HEADER_LENGTH + TableEntry.EFFECTS_OFFSET;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final ReplicatedTable table;
+    private final TableEntryBuilder effects = new TableEntryBuilder();
+    private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[Long.BYTES]);
+
+    private boolean isOpen;
+    private int room;
+
+    public Proposer(final Raft raft, final ReplicaLog log, final ReplicatedTable table) {
+        this.raft = raft;
+        this.log = log;
+        this.table = table;
+    }
+
+    /** Appends a client entry that needs no batch. Returns its index, or {@link Raft#NOT_ACCEPTED}. */
+    public long append(final DirectBuffer payload, final int offset, final int length) {
+        if (isOpen) {
+            if (takeRoom(LogRecord.HEADER_LENGTH + length)) {
+                return appendInBatch(payload, offset, length, true);
+            }
+            endBatch();
+        }
+        return raft.propose(payload, offset, length);
+    }
+
+    /**
+     * Makes room for entries and changes that must be atomic. All of them must follow at once.
+     *
+     * @param effectBytes an upper bound on the encoded changes; if not 0, the table must be ready
+     * @return false if Raft accepts no proposals now
+     */
+    public boolean reserve(final int entries, final int payloadBytes, final int effectBytes) {
+        final int bytes = entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes;
+        if (isOpen && takeRoom(bytes)) {
+            return true;
+        }
+        endBatch();
+        if (effectBytes > 0 && log.checkpointStart() == 0 && raft.acceptsProposals()) {
+            beginTable();
+        }
+        if (!raft.acceptsProposals()) {
+            return false;
+        }
+        final int needed = bytes + EMPTY_TABLE_ENTRY_BYTES;
+        log.reserveBatch(needed);
+        int size = SHARED_BATCH_BYTES;
+        while (size > needed && !log.fitsBatch(size)) {
+            size /= 2;
+        }
+        room = Math.max(0, size - needed);
+        isOpen = true;
+        return true;
+    }
+
+    private boolean takeRoom(final int bytes) {
+        if (bytes > room) {
+            return false;
+        }
+        room -= bytes;
+        return true;
+    }
+
+    /** Appends the checkpoint of an empty table. */
+    void beginTable() {
+        endCheckpoint(log.lastIndex() + 1);
+    }
+
+    /** Appends a checkpoint's last entry. Raft must accept it. */
+    void endCheckpoint(final long start) {
+        checkpoint.putLong(0, start, LITTLE_ENDIAN);
+        table.onCheckpoint(raft.proposeInBatch(RecordKind.CHECKPOINT, false, checkpoint, 0, Long.BYTES), start);
+    }
+
+    /**
+     * Appends a reserved client entry, after the changes that belong to it, and returns its index.
+     *
+     * @param isLast whether it is the last entry of the reservation
+     */
+    public long appendInBatch(final DirectBuffer payload, final int offset, final int length, final boolean isLast) {
+        isOpen = !isLast || !effects.isEmpty();
+        return raft.proposeInBatch(RecordKind.CLIENT, isOpen, payload, offset, length);
+    }
+
+    /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
+    public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
+        effects.add(TableEntry.PUT, row, 0, keyLength, valueLength);
+        effects.setValue(row, keyLength, valueLength);
+        table.rows().apply(TableEntry.PUT, row, 0, keyLength, valueLength);
+    }
+
+    public void delete(final DirectBuffer key, final int keyLength) {
+        effects.add(TableEntry.DELETE, key, 0, keyLength, 0);
+        table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
+    }
+
+    /** Overwrites the beginning of a row's value. */
+    public void patch(final Row row, final DirectBuffer value, final int length) {
+        effects.add(TableEntry.PATCH, row.buffer(), row.keyOffset(), row.keyLength(), length);
+        amendPatch(row, value, length);
+    }
+
+    /** Like {@link #patch}, if the open batch's last change is a patch of this row and at least as long. Needs no room. */
+    public void amendPatch(final Row row, final DirectBuffer value, final int length) {
+        effects.setValue(value, 0, length);
+        row.patch(value, 0, length);
+    }
+
+    /** Appends the table entry that ends the open batch, if there is one. */
+    public void endBatch() {
+        if (isOpen) {
+            isOpen = false;
+            final DirectBuffer payload = effects.finish(log.lastClientIndex());
+            table.onProposed(raft.proposeInBatch(RecordKind.TABLE, false, payload, 0, effects.length()));
+            effects.clear();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorumlog.table;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.LogListener;
+import io.quorumlog.log.ReplicaLog;
+
+/**
+ * The rows that result from this member's whole log, <em>including uncommitted entries</em>. So a new leader can decide at
+ * once, and a reply that depends on a row must wait until the log's end is committed.
+ *
+ * <p>There is no undo. If an applied entry is replaced, the table is loaded again, as at startup: from an empty table at
+ * the start of the newest checkpoint, a slice per iteration. By the checkpoint's end, every row has been either written
+ * whole or deleted, so the table is exact from there on.
+ */
+public final class ReplicatedTable implements LogListener {
+    private enum Stage {
+        /** The rows are not those of the log. */
+        STALE,
+        LOADING,
+        /** Entries are applied as they are appended. */
+        CURRENT
+    }
+
+    private final ReplicaLog log;
+    private final TableLimits limits;
+    private final RowMap rows = new RowMap();
+    private final TableEntry effects = new TableEntry();
+    private final EntryCursor cursor = new EntryCursor(1);
+
+    private Stage stage = Stage.STALE;
+    private long loadStart;
+    /** Whether a whole checkpoint has been applied. A log that starts at a snapshot may have to wait for one. */
+    private boolean isComplete;
+
+    private long lastAppliedIndex;
+
+    public ReplicatedTable(final ReplicaLog log, final TableLimits limits) {
+        this.log = log;
+        this.limits = limits;
+        beginLoad();
+    }
+
+    @Override
+    public void onReplicated(final LogRecord entry) {
+        if (stage == Stage.CURRENT) {
+            apply(entry);
+        }
+    }
+
+    @Override
+    public void onTruncated(final long index) {
+        if (index <= lastAppliedIndex || stage == Stage.LOADING) {
+            stage = Stage.STALE;
+        }
+    }
+
+    /** Loads a slice, if the table is being loaded. */
+    public void onIteration() {
+        if (stage == Stage.STALE || (stage == Stage.LOADING && cursor.index() <= log.baseIndex())) {
+            beginLoad();
+        }
+        for (int read = 0; stage == Stage.LOADING && read < limits.loadSliceBytes(); ) {
+            if (cursor.index() > log.lastIndex()) {
+                stage = Stage.CURRENT;
+            } else {
+                final LogRecord entry = log.reader().next(cursor);
+                read += entry.length() > LogRecord.HEADER_LENGTH ? entry.length() : headerCost(entry);
+                apply(entry);
+            }
+        }
+    }
+
+    /** Only the header of a large entry is read, but that takes a disk read of its own. */
+    private int headerCost(final LogRecord entry) {
+        return Math.min(limits.loadSliceBytes(), entry.buffer().getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN));
+    }
+
+    private void beginLoad() {
+        rows.clear();
+        lastAppliedIndex = 0;
+        isComplete = log.checkpointStart() == 0;
+        stage = isComplete ? Stage.CURRENT : Stage.LOADING;
+        loadStart = Math.max(log.checkpointStart(), log.baseIndex() + 1);
+        cursor.seek(loadStart);
+    }
+
+    private void apply(final LogRecord entry) {
+        if (entry.kind() == RecordKind.TABLE) {
+            for (effects.wrap(entry); effects.next(); ) {
+                rows.apply(
+                        effects.operation(),
+                        effects.buffer(),
+                        effects.keyOffset(),
+                        effects.keyLength(),
+                        effects.valueLength());
+            }
+            lastAppliedIndex = entry.index();
+        } else if (entry.kind() == RecordKind.CHECKPOINT) {
+            onCheckpoint(entry.index(), entry.buffer().getLong(LogRecord.HEADER_LENGTH, LITTLE_ENDIAN));
+        }
+    }
+
+    void onCheckpoint(final long index, final long start) {
+        if (start == index) {
+            rows.clear();
+        }
+        isComplete |= start >= loadStart;
+        lastAppliedIndex = index;
+    }
+
+    /** The leader has appended an entry whose effects it has already applied. */
+    void onProposed(final long index) {
+        lastAppliedIndex = index;
+    }
+
+    /** Whether {@link #onIteration} has work to do. */
+    public boolean isLoading() {
+        return stage != Stage.CURRENT;
+    }
+
+    /** Whether the rows are exactly those of the log. */
+    public boolean isReady() {
+        return stage == Stage.CURRENT && isComplete;
+    }
+
+    public RowMap rows() {
+        return rows;
+    }
+
+    public TableLimits limits() {
+        return limits;
+    }
+}

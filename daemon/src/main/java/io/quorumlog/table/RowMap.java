@@ -1,0 +1,160 @@
+package io.quorumlog.table;
+
+import io.quorumlog.codec.record.TableEntry;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/**
+ * Maps keys to values, both byte strings, in the keys' unsigned order. A key's first byte is the row's type. Rows are
+ * packed into pages, so that the garbage collector sees few objects, and only a page split allocates.
+ */
+public final class RowMap {
+    /** None is empty. */
+    private final List<Page> pages = new ArrayList<>();
+
+    private final int[] countsByType = new int[256];
+    private final byte[] key = new byte[TableEntry.MAX_ROW_BYTES];
+    private final Row found = new Row();
+    private int keyLength;
+    private long bytes;
+    private long version;
+
+    RowMap() {}
+
+    /** Moves {@code row} to the row with this key. Returns false if there is none. */
+    public boolean find(final DirectBuffer source, final int offset, final int length, final Row row) {
+        if (pages.isEmpty()) {
+            return false;
+        }
+        final int page = pageOf(source, offset, length);
+        final int slot = pages.get(page).search(key, keyLength);
+        return slot >= 0 && moveTo(page, slot, row);
+    }
+
+    /** Moves {@code row} to the first row whose key is greater than this one. Returns false if there is none. */
+    public boolean findAfter(final DirectBuffer source, final int offset, final int length, final Row row) {
+        if (pages.isEmpty()) {
+            return false;
+        }
+        final int page = pageOf(source, offset, length);
+        final int slot = pages.get(page).search(key, keyLength);
+        return moveTo(page, slot >= 0 ? slot + 1 : -slot - 1, row);
+    }
+
+    /** Moves {@code row} to the next row. Returns false after the last one. */
+    public boolean next(final Row row) {
+        return moveTo(row.page, row.slot + 1, row);
+    }
+
+    private boolean moveTo(final int page, final int slot, final Row row) {
+        if (slot < pages.get(page).count()) {
+            row.wrap(pages.get(page), page, slot);
+            return true;
+        }
+        return page + 1 < pages.size() && moveTo(page + 1, 0, row);
+    }
+
+    /** Copies the key to {@link #key}, and returns the last page that starts at or before it, or else the first. */
+    private int pageOf(final DirectBuffer source, final int offset, final int length) {
+        source.getBytes(offset, key, 0, length);
+        keyLength = length;
+        int low = 1;
+        int high = pages.size() - 1;
+        while (low <= high) {
+            final int middle = (low + high) >>> 1;
+            if (pages.get(middle).compare(0, key, length) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low - 1;
+    }
+
+    /** Applies an effect of a {@link TableEntry}. The value directly follows the key in {@code source}. */
+    void apply(
+            final byte operation,
+            final DirectBuffer source,
+            final int offset,
+            final int length,
+            final int valueLength) {
+        final boolean exists = find(source, offset, length, found);
+        if (operation == TableEntry.PATCH) {
+            if (exists && valueLength <= found.valueLength()) {
+                found.patch(source, offset + length, valueLength);
+            }
+            return;
+        }
+        version++;
+        if (exists) {
+            remove(found);
+        }
+        if (operation == TableEntry.PUT) {
+            insert(source, offset, length, valueLength);
+        }
+    }
+
+    private void insert(final DirectBuffer source, final int offset, final int length, final int valueLength) {
+        if (pages.isEmpty()) {
+            pages.add(new Page());
+        }
+        final int rowBytes = Page.ROW_OVERHEAD + length + valueLength;
+        final int number = pageOf(source, offset, length);
+        Page page = pages.get(number);
+        if (page.usedBytes() + rowBytes > Page.BYTES) {
+            final Page upper = new Page();
+            page.moveTo(upper, page.middleSlot());
+            pages.add(number + 1, upper);
+            page = upper.compare(0, key, length) < 0 ? upper : page;
+        }
+        page.insert(-page.search(key, length) - 1, source, offset, length, valueLength);
+        countsByType[Byte.toUnsignedInt(key[0])]++;
+        bytes += rowBytes;
+    }
+
+    private void remove(final Row row) {
+        countsByType[Byte.toUnsignedInt(key[0])]--;
+        bytes -= Page.ROW_OVERHEAD + row.keyLength() + row.valueLength();
+        final Page page = pages.get(row.page);
+        page.remove(row.slot);
+        if (page.count() == 0) {
+            pages.remove(row.page);
+        } else if (!mergeWithNext(row.page)) {
+            mergeWithNext(row.page - 1);
+        }
+    }
+
+    private boolean mergeWithNext(final int page) {
+        if (page < 0
+                || page + 1 >= pages.size()
+                || pages.get(page).usedBytes() + pages.get(page + 1).usedBytes() > Page.BYTES / 2) {
+            return false;
+        }
+        pages.remove(page + 1).moveTo(pages.get(page), 0);
+        return true;
+    }
+
+    void clear() {
+        pages.clear();
+        Arrays.fill(countsByType, 0);
+        bytes = 0;
+        version++;
+    }
+
+    /** Number of rows whose key starts with this byte. */
+    public int count(final byte type) {
+        return countsByType[Byte.toUnsignedInt(type)];
+    }
+
+    /** Total size of the rows. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Changes whenever rows may have moved, which a patch never causes. */
+    public long version() {
+        return version;
+    }
+}
