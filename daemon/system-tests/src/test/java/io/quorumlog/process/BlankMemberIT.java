@@ -49,7 +49,8 @@ final class BlankMemberIT {
         final int wiped = cluster.follower(leader);
         final int lagging = 6 - leader - wiped;
         untilTrue("all to be brought up to date", () -> count(lagging, IS_BLANK_NO_MORE) == 1);
-        cluster.kill(lagging);
+        // It logs that before the record is stored, so a kill could leave it blank.
+        assertEquals(0, cluster.terminate(lagging));
         cluster.append("known to the leader and the one that is wiped");
         cluster.kill(wiped);
         cluster.kill(leader);

@@ -78,7 +78,8 @@ final class CopiedDirectoryIT {
         final int leader = cluster.startAll();
         final int restored = cluster.follower(leader);
         final int lagging = 6 - leader - restored;
-        cluster.awaitCommit(lagging, cluster.append("known to all"));
+        // With a shorter log than the copy's, it would be refused for that reason, which is not logged.
+        awaitDurable(lagging, cluster.append("known to all"));
         cluster.kill(lagging);
         final DirectoryCopy lastNight = DirectoryCopy.of(cluster.dataDir(restored));
         cluster.append("known to the leader and the one that is restored");

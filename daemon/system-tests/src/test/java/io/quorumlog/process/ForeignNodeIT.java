@@ -31,7 +31,8 @@ final class ForeignNodeIT {
     @Test
     void aNodeOfAnotherClusterDisturbsNobodyAndLearnsNothing() {
         others.startAll();
-        others.awaitCommit(FOREIGN, others.append("of another cluster"));
+        final long index = others.append("of another cluster");
+        ProcessCluster.untilTrue("the entry to be stored", () -> others.figure(FOREIGN, "durable_index") >= index);
         others.killAll();
         cluster.startAll();
         cluster.lead(1);
