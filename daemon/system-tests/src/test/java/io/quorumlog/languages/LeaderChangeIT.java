@@ -45,7 +45,8 @@ final class LeaderChangeIT {
             cluster.kill(leader);
             final LoadRecord afterKill = awaitMore(load).since(beforeKill);
             cluster.start(leader);
-            cluster.awaitAllCount();
+            // A transfer to it is refused until it is connected.
+            cluster.awaitCommit(leader, cluster.figure(cluster.awaitAllCount(), "commit_index"));
             awaitMore(load);
 
             final int beforeTransfer = LoadRecord.of(load.lines()).calls().size();

@@ -45,6 +45,10 @@ final class PlayedLibrariesIT {
 
     @Test
     void redisPy8FindsTheLeaderAndAppends() {
+        final String other = "member_" + (6 - leader - follower);
+        ProcessCluster.untilTrue(
+                "the followers to be connected with each other",
+                () -> cluster.status(follower).getOrDefault(other, "").contains(",connected=yes"));
         final Map<?, ?> master;
         try (RespClient sentinel = cluster.client(follower)) {
             connectAsRedisPy8(sentinel);

@@ -83,7 +83,8 @@ final class BlankMemberIT {
         cluster.setting("max-entry-bytes", 2 * LARGE_BYTES);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
-        cluster.append("x".repeat(LARGE_BYTES));
+        // After the restart, the leader could not send it to the third member either.
+        cluster.awaitCommit(6 - leader - wiped, cluster.append("x".repeat(LARGE_BYTES)));
         restartAll("max-entry-bytes", LARGE_BYTES / 2, wiped);
 
         final long small = cluster.append("small");

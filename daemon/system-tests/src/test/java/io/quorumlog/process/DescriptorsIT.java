@@ -79,7 +79,7 @@ final class DescriptorsIT {
         for (int id = 1; id <= 3; id++) {
             startWithFewDescriptors(id);
         }
-        final int leader = cluster.awaitLeader();
+        final int leader = cluster.awaitAllCount();
         final int follower = cluster.follower(leader);
         cluster.awaitCommit(follower, 1);
         final List<SocketChannel> storm = new ArrayList<>();
