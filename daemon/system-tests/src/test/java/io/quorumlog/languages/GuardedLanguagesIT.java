@@ -67,9 +67,10 @@ final class GuardedLanguagesIT {
 
     private static Path writeUsers(final String... names) throws IOException {
         final String hash = Users.hash("password-of-app".getBytes(StandardCharsets.US_ASCII));
-        return Files.write(
-                CLUSTER.directory().resolve("users"),
-                Stream.of(names).map(name -> name + " append " + hash).toList());
+        final List<String> lines = Stream.of(names)
+                .map(name -> name + (name.equals("test") ? " admin " : " append ") + hash)
+                .toList();
+        return Files.write(CLUSTER.directory().resolve("users"), lines);
     }
 
     private static Path directory(final String name) throws IOException {
@@ -140,6 +141,8 @@ final class GuardedLanguagesIT {
     @Test
     void shellAppendsAndReads() throws IOException {
         assumeTrue(RunningProgram.succeeds("redis-cli", "--tls", "--version"), "redis-cli with TLS is not installed");
+        // The program reads from member 1 right after its append, which a follower may not have yet.
+        CLUSTER.lead(1);
         final Path directory = directory("shell");
         Files.createSymbolicLink(
                 directory.resolve("scripts"), Version.ROOT.resolve("scripts").toRealPath());
