@@ -18,6 +18,9 @@ final class BlankMemberIT {
     private static final int LARGE_BYTES = 1_500_000;
     private static final String REFUSES = "vote=refused";
 
+    /** For members that must time out. While entries are appended, an election would change the logs. */
+    private static final int SHORT_TIMEOUT_MS = 300;
+
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
@@ -45,6 +48,7 @@ final class BlankMemberIT {
 
     @Test
     void aWipedMemberAndOneThatLagsElectNobodyUntilTheOthersAreBack() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
         final int lagging = 6 - leader - wiped;
@@ -56,6 +60,7 @@ final class BlankMemberIT {
         cluster.kill(leader);
         cluster.wipe(wiped);
 
+        cluster.setting("election-timeout-ms", SHORT_TIMEOUT_MS);
         cluster.start(lagging);
         cluster.start(wiped);
         untilTrue("the wiped node to refuse its vote", () -> count(wiped, REFUSES) >= 1);
