@@ -10,6 +10,7 @@ import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,7 +170,8 @@ final class HealthIT {
                 ProcessCluster.untilTrue("the node to be healthy", () -> isHealthy(victim));
                 assertFalse(node.output().contains("recovered"), node::output);
                 assertEquals("PONG", client.receive());
-                assertTrue(node.output().contains("recovered"), node::output);
+                final Instant answered = Instant.now();
+                assertFalse(awaitRecovery(node).isAfter(answered), node::output);
                 // No more than it can know: it does not lead, and may have met no leader yet.
                 final String said = ((RespClient.Failure) client.receive()).message();
                 assertTrue(said.startsWith("NOTLEADER") || said.startsWith("NOLEADER"), said);
@@ -181,6 +183,13 @@ final class HealthIT {
             load.awaitMore(20);
         }
         load.check(cluster.awaitEqualLogs());
+    }
+
+    /** When the recovery ended, by its log line. Another thread writes that line, possibly much later. */
+    private static Instant awaitRecovery(final NodeProcess node) {
+        ProcessCluster.untilTrue("its line", () -> node.output().contains(" INFO recovered "));
+        final String time = node.output().replaceFirst("(?s).*?(\\S+Z) INFO recovered .*", "$1");
+        return Instant.parse(time);
     }
 
     private boolean isListening(final int id) {

@@ -25,6 +25,8 @@ final class LogRotationIT {
         final NodeProcess node = cluster.startUnder(List.of("setsid"), 1); // without a terminal, as a service
         cluster.awaitLeader();
 
+        // Another thread writes the lines, so the last one of the start may still be on its way.
+        ProcessCluster.untilTrue("the start to be logged", () -> node.output().matches("(?s).* blank=no .*\n"));
         Files.write(log(), new byte[0]); // logrotate's copytruncate
         node.signal("HUP");
         node.signal("USR1");
