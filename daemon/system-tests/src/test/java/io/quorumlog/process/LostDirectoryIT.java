@@ -39,9 +39,12 @@ final class LostDirectoryIT {
     void nodeStopsWhenAnotherDirectoryTakesThePlaceOfItsOwn() throws IOException {
         cluster.startAll();
 
+        // Between these steps it would find no LOCK at all, and say that instead.
+        cluster.pause(2);
         Files.move(cluster.dataDir(2), moved(2));
         Files.createDirectory(cluster.dataDir(2));
         Files.createFile(cluster.dataDir(2).resolve("LOCK"));
+        cluster.resume(2);
 
         assertStopped(2, "it was replaced by another directory");
         cluster.append("the others go on");
