@@ -41,6 +41,8 @@ final class DamagedFilesIT {
                 // Inside the last record. A page boundary may fall between two records, which would tear nothing.
                 file.setLength(lastUsedByte(file) - 1);
             }
+            // If the load paused before the kill, the marker covers that record, which would make the cut damage.
+            Files.write(cluster.dataDir(victim).resolve("FLUSHED"), new byte[0]);
             cluster.start(victim);
             load.awaitMore(50);
         }
