@@ -18,6 +18,9 @@ final class BlankMemberIT {
     private static final int LARGE_BYTES = 1_500_000;
     private static final String REFUSES = "vote=refused";
 
+    /** For members that must time out. While entries are appended, an election would change the logs. */
+    private static final int SHORT_TIMEOUT_MS = 300;
+
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
@@ -45,16 +48,19 @@ final class BlankMemberIT {
 
     @Test
     void aWipedMemberAndOneThatLagsElectNobodyUntilTheOthersAreBack() {
+        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
         final int lagging = 6 - leader - wiped;
         untilTrue("all to be brought up to date", () -> count(lagging, IS_BLANK_NO_MORE) == 1);
-        cluster.kill(lagging);
+        // It logs that before the record is stored, so a kill could leave it blank.
+        assertEquals(0, cluster.terminate(lagging));
         cluster.append("known to the leader and the one that is wiped");
         cluster.kill(wiped);
         cluster.kill(leader);
         cluster.wipe(wiped);
 
+        cluster.setting("election-timeout-ms", SHORT_TIMEOUT_MS);
         cluster.start(lagging);
         cluster.start(wiped);
         untilTrue("the wiped node to refuse its vote", () -> count(wiped, REFUSES) >= 1);
@@ -82,7 +88,8 @@ final class BlankMemberIT {
         cluster.setting("max-entry-bytes", 2 * LARGE_BYTES);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
-        cluster.append("x".repeat(LARGE_BYTES));
+        // After the restart, the leader could not send it to the third member either.
+        cluster.awaitCommit(6 - leader - wiped, cluster.append("x".repeat(LARGE_BYTES)));
         restartAll("max-entry-bytes", LARGE_BYTES / 2, wiped);
 
         final long small = cluster.append("small");
