@@ -104,7 +104,7 @@ final class StopIT {
         final long index = cluster.append("before");
         cluster.kill(1);
         for (final String lastLoaded : List.of(
-                "node.StopSignal",
+                "node.process.ProcessExit", // the first class after the signal handler is installed
                 "store.directory.LogDirectory",
                 "log.recovery.Recovery",
                 "store.directory.FlushThread",
@@ -153,6 +153,8 @@ final class StopIT {
             for (int round = 0; round < 2; round++) {
                 final int enough = load.acknowledged() + 100;
                 ProcessCluster.untilTrue("some load", () -> load.acknowledged() > enough);
+                // Two members carry the load, while the third JVM may not have its signal handler yet.
+                cluster.awaitAllCount();
                 for (int id = 1; id <= 3; id++) {
                     cluster.node(id).signal("TERM");
                 }
