@@ -1,5 +1,6 @@
 package io.quorumlog.process;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.EOFException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +147,13 @@ final class SentinelIT {
             assertEquals(address(old), asking.call("SENTINEL", "get-master-addr-by-name", "quorumlog"));
 
             cluster.kill(old);
+            // Until it has read the end of that connection, it names the old leader. No delay: the election is short.
+            await("the follower to notice")
+                    .atMost(ProcessCluster.PATIENCE)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> asking.status().get("member_" + old).contains("connected=no"));
 
             final Object answer = asking.call("SENTINEL", "get-master-addr-by-name", "quorumlog");
             final List<?> found = assertInstanceOf(List.class, answer, "null would send a library elsewhere");
