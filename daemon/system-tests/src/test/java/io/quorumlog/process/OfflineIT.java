@@ -178,7 +178,8 @@ final class OfflineIT {
         final String node = Version.ROOT.resolve("scripts/node") + " --data-dir '" + data + "' ";
         for (final String look : List.of("--verify", "--dump 1 999", "--help")) {
             final Outcome full = shell(node + look + " >/dev/full");
-            final Outcome closed = shell("{ " + node + look + "; echo $? >&2; } | true");
+            // cat ends only when the reader has closed the pipe.
+            final Outcome closed = shell("{ cat /dev/zero 2>/dev/null; " + node + look + "; echo $? >&2; } | true");
 
             assertEquals("quorumlog: standard output can't be written: No space left on device\n", full.output);
             assertEquals(3, full.status);
