@@ -161,8 +161,10 @@ final class RetentionSettingsIT {
 
         final long index = cluster.append("after");
         for (int id = 1; id <= 3; id++) {
+            final int each = id;
             cluster.awaitCommit(id, index);
-            assertTrue(cluster.figure(id, "first_index") > 1);
+            // A small entry may fit before the trim, which waits for the new settings of the last member.
+            untilTrue("the trim on " + id, () -> cluster.figure(each, "first_index") > 1);
         }
     }
 }
