@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     private final Map<Integer, TestDisk> disks = new TreeMap<>();
     private final Map<Integer, TestClock> clocks = new TreeMap<>();
     private final Map<Integer, Version> versions = new TreeMap<>();
+    /** For each process that was started without a data directory, where its output begins. */
+    private final Map<NodeProcess, Integer> startedEmptyAt = new HashMap<>();
+
     private boolean hasProductionFlags;
     private Path directory;
     private int[] peerPorts;
@@ -118,6 +122,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         clocks.values().forEach(TestClock::close);
         clocks.clear();
         versions.clear();
+        startedEmptyAt.clear();
         nodeSettings.clear();
     }
 
@@ -142,9 +147,11 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         return awaitLeader();
     }
 
-    private static boolean isBlank(final NodeProcess node) {
+    /** A node may answer before its log says that it is blank, because another thread writes the log. */
+    private boolean isBlank(final NodeProcess node) {
         final String output = node.output();
-        return output.lastIndexOf("blank=yes") > output.lastIndexOf("blank=no");
+        final int blankAt = Math.max(output.lastIndexOf("blank=yes"), startedEmptyAt.getOrDefault(node, -1));
+        return blankAt > output.lastIndexOf("blank=no");
     }
 
     /** Starts a node on what its directory holds; does not wait. */
@@ -185,7 +192,12 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         if (clocks.containsKey(id)) {
             builder.environment().putAll(clocks.get(id).environment());
         }
+        final boolean isEmpty = Files.notExists(dataDir(id));
+        final int printed = isEmpty && before != null ? before.output().length() : 0;
         final NodeProcess node = NodeProcess.start(output(id), builder);
+        if (isEmpty) {
+            startedEmptyAt.put(node, printed);
+        }
         nodes.put(id, node);
         return node;
     }
