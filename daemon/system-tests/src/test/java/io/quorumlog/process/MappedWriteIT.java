@@ -79,7 +79,7 @@ final class MappedWriteIT {
 
         assertTrue(cluster.append(LARGE) > 0);
 
-        assertTrue(node.output().contains("write-mode=direct reason="), node::output);
+        ProcessCluster.untilTrue("the reason to be logged", () -> node.output().contains("write-mode=direct reason="));
     }
 
     @Test

@@ -61,6 +61,8 @@ final class OldDataIT {
 
             trustCopiesIfEntriesWereLost(cluster, answers);
             cluster.startAll();
+            ProcessCluster.untilTrue(
+                    "the recovery report", () -> cluster.node(1).output().contains(" recovered entries="));
             final long files = answers.get(0).lines.stream()
                     .filter(line -> line.startsWith("file "))
                     .count();

@@ -127,6 +127,8 @@ final class ProbesIT {
             startAlone();
 
             cluster.append("x");
+            ProcessCluster.untilTrue(
+                    "a warning", () -> !cluster.node(1).endLines().isEmpty());
             final String output = cluster.node(1).output();
             assertTrue(
                     output.contains("WARN can't listen on http port 127.0.0.1:" + other.getLocalPort()

@@ -228,6 +228,8 @@ final class RestartIT {
                 cluster.start(id, countries.get((id + round) % 3));
             }
             final int leader = cluster.awaitLeader();
+            ProcessCluster.untilTrue(
+                    "a log line", () -> cluster.node(leader).output().contains(" INFO "));
             final long beganMs = System.currentTimeMillis();
             final String line = cluster.node(leader)
                     .output()

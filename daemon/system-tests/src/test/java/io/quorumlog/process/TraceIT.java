@@ -72,6 +72,7 @@ final class TraceIT {
         cluster.append("b");
 
         assertTrue(node.isAlive());
+        ProcessCluster.untilTrue("a warning", () -> !node.endLines().isEmpty());
         final List<String> warnings = node.endLines();
         assertEquals(1, warnings.size(), node.output());
         assertTrue(warnings.get(0).contains("tracing stopped: can't write to /dev/full"), warnings.get(0));

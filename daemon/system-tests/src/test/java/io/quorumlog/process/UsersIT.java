@@ -112,11 +112,17 @@ final class UsersIT {
             load.close();
             load.check(cluster.awaitEqualLogs());
         }
-        final String output = IntStream.rangeClosed(1, cluster.size())
+        ProcessCluster.untilTrue(
+                "the log to name who has handed leadership over",
+                () -> DEED.matcher(allOutput()).find());
+        final String output = allOutput();
+        assertFalse(output.contains(old) || output.contains(next), "a password stands in the log");
+    }
+
+    private String allOutput() {
+        return IntStream.rangeClosed(1, cluster.size())
                 .mapToObj(id -> cluster.node(id).output())
                 .reduce("", String::concat);
-        assertFalse(output.contains(old) || output.contains(next), "a password stands in the log");
-        assertTrue(DEED.matcher(output).find(), "nobody is named who has handed leadership over");
     }
 
     @Test
