@@ -28,14 +28,20 @@ final class AppendLink {
 
     private static final int OUT_BYTES = 64 * 1024;
 
+    /** Further attempts of an append do not extend an idle timeout. A leader that never commits would do so forever. */
+    private static final int ATTEMPTS_WITH_PROGRESS = 2;
+
     private final NodeConnection connection;
+    private final long silenceNs;
     private final CallTime time; // of the appends on this link
     private final CallTime line; // of all appends, on whichever link
     private final SendWindow window;
     private final ByteBuffer out = ByteBuffer.allocateDirect(OUT_BYTES);
     private final Deque<AppendCall> unanswered = new ArrayDeque<>(); // in the order of their replies
     private final Deque<AppendCall> unexpired = new ArrayDeque<>(); // those of them whose callers still wait
-    private AppendCall entering; // the last of unanswered, if not all of it has fitted into out yet
+    private OnceHead appendHead; // of the writer that was used last, or null
+    private OnceHead appendIfHead;
+    private byte[] entering; // of the last of unanswered, if not all of it has fitted into out yet
     private int entered; // bytes of entering
     private long enteredPosition; // bytes ever put into out
     private long writtenPosition; // bytes ever taken by the socket
@@ -44,9 +50,13 @@ final class AppendLink {
     private boolean probing; // a PING is on its way, and nothing else
     private boolean retired;
 
-    /** @param line the time of all appends, which moves on with this link */
-    AppendLink(NodeConnection connection, CallTime line) {
+    /**
+     * @param line the time of all appends, which moves on with this link
+     * @param silenceNs at least {@link #SILENCE_NS}
+     */
+    AppendLink(NodeConnection connection, CallTime line, long silenceNs) {
         this.connection = connection;
+        this.silenceNs = silenceNs;
         this.time = line.begin(0);
         this.line = line;
         this.window = new SendWindow(line.timeoutNs());
@@ -55,6 +65,11 @@ final class AppendLink {
 
     ServerAddress address() {
         return connection.address();
+    }
+
+    /** False for a node of version 0.1, which would reject MULTI and then run the batch's appends one by one. */
+    boolean knowsMulti() {
+        return connection.status().containsKey("level");
     }
 
     boolean isIdle() {
@@ -76,20 +91,33 @@ final class AppendLink {
         return waitingSinceNs
                 + (probing
                         ? LeaderFinder.FIRST_ATTEMPT_NS
-                        : SILENCE_NS + window.allowanceNs(unanswered.peek().frame.length));
+                        : silenceNs + window.allowanceNs(unanswered.peek().frame.length));
     }
 
     boolean isProbing() {
         return probing;
     }
 
+    /** Whether it waits for replies, and another link could safely repeat the requests. */
+    boolean isRepeatable() {
+        return isAwaited()
+                ? unexpired.peek().writerId != 0
+                : !unanswered.isEmpty() && unanswered.peek().isControl();
+    }
+
+    /** Sends a control request on an idle link. */
+    void send(AppendCall control, long nowNs) throws IOException {
+        begin(control, nowNs);
+        write(null, nowNs);
+    }
+
     /**
      * Writes appends as far as they fit and the socket takes them; asks for a sign of life first if the link was quiet.
      *
-     * @param waiting appends not yet given to any link; those that are taken are removed.
+     * @param waiting supplies further appends; null if there are none.
      */
-    void write(Deque<AppendCall> waiting, long nowNs) throws IOException {
-        boolean more = !retired && !probing && !waiting.isEmpty();
+    void write(Sequencer waiting, long nowNs) throws IOException {
+        boolean more = !retired && !probing && waiting != null && waiting.peek(this, nowNs) != null;
         if (more && isIdle() && nowNs - connection.lastHeardNs() > QUIET_NS) {
             probing = true;
             waitingSinceNs = nowNs;
@@ -106,7 +134,7 @@ final class AppendLink {
             out.flip();
             int written = connection.write(out);
             writtenPosition += written;
-            if (written > 0) {
+            if (written > 0 && isProgress()) {
                 // The bytes may still be in the system's buffer, and leave it unseen.
                 onMoved(nowNs + window.allowanceNs(writtenPosition - answeredPosition));
             }
@@ -116,19 +144,22 @@ final class AppendLink {
         connection.awaitWritable(out.position() > 0 || connection.hasUnwritten());
     }
 
-    private void fill(Deque<AppendCall> waiting, long nowNs) {
+    private void fill(Sequencer waiting, long nowNs) {
         while (out.hasRemaining()) {
             if (entering == null) {
-                if (waiting == null || waiting.isEmpty() || !mayBegin(waiting.peek(), nowNs)) {
+                boolean hasRoom = waiting != null && out.remaining() > OnceHead.MAX_BYTES;
+                AppendCall call = hasRoom ? waiting.peek(this, nowNs) : null;
+                if (call == null || !call.isControl() && !mayBegin(call, nowNs)) {
                     return;
                 }
-                begin(waiting.poll(), nowNs);
+                waiting.take(call);
+                begin(call, nowNs);
             }
-            int room = Math.min(out.remaining(), entering.frame.length - entered);
-            out.put(entering.frame, entered, room);
+            int room = Math.min(out.remaining(), entering.length - entered);
+            out.put(entering, entered, room);
             entered += room;
             enteredPosition += room;
-            if (entered == entering.frame.length) {
+            if (entered == entering.length) {
                 entering = null;
             }
         }
@@ -144,6 +175,11 @@ final class AppendLink {
                         && time.endNs(call.deadlineNs) - nowNs > window.longestAnswerNs();
     }
 
+    private boolean isProgress() {
+        AppendCall oldest = unanswered.peek();
+        return oldest == null || !oldest.isControl() && oldest.attempts <= ATTEMPTS_WITH_PROGRESS;
+    }
+
     private void onMoved(long nowNs) {
         time.onMoved(nowNs);
         line.onMoved(nowNs);
@@ -153,36 +189,69 @@ final class AppendLink {
         if (unanswered.isEmpty()) {
             waitingSinceNs = nowNs;
         }
-        call.endPosition = enteredPosition + call.frame.length;
+        entering = call.frame;
+        entered = 0;
+        if (call.batch != null) {
+            entering = call.batch.begin(call.writerId, call.number);
+        } else if (call.writerId != 0) {
+            OnceHead head = headOf(call);
+            int length = head.encode(call.number);
+            out.put(head.bytes(), 0, length);
+            enteredPosition += length;
+            entered = head.replacedBytes();
+        }
+        call.endPosition = enteredPosition + entering.length - entered;
         call.sentNs = nowNs;
         unanswered.add(call);
-        unexpired.add(call);
-        entering = call;
-        entered = 0;
+        if (!call.isControl()) {
+            unexpired.add(call);
+        }
+    }
+
+    private OnceHead headOf(AppendCall call) {
+        if (appendHead == null || appendHead.writerId() != call.writerId) {
+            appendHead = new OnceHead(false, call.writerId);
+            appendIfHead = new OnceHead(true, call.writerId);
+        }
+        return call.kind == AppendCall.Kind.APPEND ? appendHead : appendIfHead;
     }
 
     /** Takes what the node sent; each reply with its append goes to the consumer, but for those that came too late. */
     void read(BiConsumer<AppendCall, Reply> answered) throws IOException {
         while (connection.read()) {
             waitingSinceNs = connection.lastHeardNs();
-            onMoved(waitingSinceNs);
+            if (isProgress()) {
+                onMoved(waitingSinceNs);
+            }
             for (Reply reply = connection.nextReply(); reply != null; reply = connection.nextReply()) {
                 answer(reply, answered);
             }
         }
     }
 
-    private void answer(Reply reply, BiConsumer<AppendCall, Reply> answered) throws IOException {
+    private void answer(Reply received, BiConsumer<AppendCall, Reply> answered) throws IOException {
         if (probing) {
             probing = false;
             answeredPosition = enteredPosition;
             return;
         }
-        AppendCall call = unanswered.poll();
+        AppendCall call = unanswered.peek();
+        Reply reply = call == null || call.batch == null ? received : call.batch.onReply(received);
+        if (reply == null) {
+            return;
+        }
         if (call == null || call.endPosition > writtenPosition) {
             throw new IOException("sent a reply before the request was complete");
         }
+        if (!isProgress() && !(reply instanceof Reply.Failure)) {
+            onMoved(waitingSinceNs);
+        }
+        unanswered.poll();
         answeredPosition = call.endPosition;
+        if (call.isControl()) {
+            answered.accept(call, reply);
+            return;
+        }
         window.onAnswer(call.frame.length, call.sentNs, waitingSinceNs);
         if (!call.expired) {
             unexpired.poll(); // it is the first there too: both are in the order of the replies

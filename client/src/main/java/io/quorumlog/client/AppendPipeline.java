@@ -1,7 +1,9 @@
 package io.quorumlog.client;
 
 import io.quorumlog.client.internal.CallTime;
+import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -19,29 +21,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Appends, many in flight on one connection to the leader, on a thread of its own.
  *
- * <p>Each append completes by its deadline. It is sent again only if it certainly did not happen: it never left this
- * process as a whole, or its node answered NOTLEADER or NOLEADER. Once its last byte was handed to the socket, only a
- * reply tells what became of it. Without a reply it is uncertain.
+ * <p>Each append completes by its deadline. An append with a writer keeps its sequence number and is sent again, in
+ * order, until a leader gives a definite answer. If its link gives no sign of life for a second, the link is dropped.
  *
- * <p>A link whose node gives no sign of life for a second is retired, and the pipeline looks for a leader. The appends
- * in flight go on waiting for their replies. Others go to a new link only when the retired links are done or silent. So
- * their order is kept as long as no node is dead. The search blocks, so it has a thread of its own while it lasts.
+ * <p>A plain append is sent again only if it certainly did not happen: it never left this process as a whole, or its
+ * node answered NOTLEADER or NOLEADER. Without a reply it is uncertain. So its silent link is only retired, and the
+ * appends in flight go on waiting for their replies.
+ *
+ * <p>Appends go to a new link only when the retired links are done or silent, which keeps their order. The search for a
+ * leader blocks, so it has a thread of its own while it lasts.
  */
 final class AppendPipeline implements Runnable {
     private static final long PAUSE_NS = 20_000_000; // between two searches, while a leader takes no appends yet
     private static final long REFUSED_PAUSE_NS = 200_000_000; // for programs that go on appending all the same
     private static final long LONGEST_WAIT_MS = 60_000;
     private static final long LONGEST_CLOSE_MS = 1_000;
+    private static final long LONGEST_END_NS = 100_000_000; // for the reply to WRITEREND
+    private static final long LONGEST_SILENCE_NS = 64 * AppendLink.SILENCE_NS;
     private static final Logger LOG = System.getLogger(QuorumLogClient.class.getName());
-    private static final Deque<AppendCall> NOTHING = new ArrayDeque<>(0);
 
     private final LeaderFinder finder;
     private final CallTime line; // moves on whenever bytes of any append do
     private final InflightRoom room;
+    private final Writer writer; // null: appends are always plain
+    private final CallResults results;
     private final Selector selector;
     private final Thread thread;
     private final Queue<AppendCall> submitted = new ConcurrentLinkedQueue<>();
@@ -51,8 +59,10 @@ final class AppendPipeline implements Runnable {
     private volatile boolean ended; // set before the thread looks at submitted for the last time
 
     // Used by the thread alone:
-    private final Deque<AppendCall> returned = new ArrayDeque<>(); // certainly not happened; older than all waiting
+    private final Deque<AppendCall> returned = new ArrayDeque<>(); // to be sent again; older than all waiting
     private final Deque<AppendCall> waiting = new ArrayDeque<>();
+    private final Sequencer sequencer;
+    private long silenceNs = AppendLink.SILENCE_NS; // doubles with each silent link, so that a slow leader can answer
     private AppendLink link; // to the leader, or null
     private final List<AppendLink> retired = new ArrayList<>();
     private AppendLink reading; // whose replies are being taken
@@ -62,10 +72,13 @@ final class AppendPipeline implements Runnable {
     private final BiConsumer<AppendCall, Reply> onReply = this::onReply;
     private final Consumer<AppendCall> onLost = this::onLost;
 
-    AppendPipeline(LeaderFinder finder, CallTime callTime, long maxInflightBytes) throws IOException {
+    AppendPipeline(LeaderFinder finder, CallTime callTime, long maxInflightBytes, Writer writer) throws IOException {
         this.finder = finder;
         this.line = callTime.begin(0);
         this.room = new InflightRoom(maxInflightBytes, line);
+        this.writer = writer;
+        this.results = new CallResults(room, writer);
+        this.sequencer = new Sequencer(waiting, writer, results);
         this.selector = Selector.open();
         this.searchAgainAtNs = System.nanoTime();
         this.thread = new Thread(this, "quorumlog-client");
@@ -74,13 +87,15 @@ final class AppendPipeline implements Runnable {
     }
 
     /**
-     * Takes over an append.
+     * Takes over a call.
      *
+     * @param batch null unless the kind is {@code BATCH}.
+     * @param number the caller's sequence number, or 0.
      * @throws UnavailableException if there is no room for it by its deadline. On the pipeline's own thread it is
      *     thrown at once, because the wait would never end.
      */
-    CompletableFuture<Long> submit(byte[] frame) {
-        AppendCall call = new AppendCall(frame, System.nanoTime() + line.timeoutNs());
+    CompletableFuture<Long> submit(AppendCall.Kind kind, byte[] frame, Batch batch, long number) {
+        AppendCall call = new AppendCall(kind, frame, batch, number, System.nanoTime() + line.timeoutNs());
         room.take(frame.length, call.deadlineNs, !isOwnThread());
         submitted.add(call);
         if (ended && submitted.remove(call)) {
@@ -128,10 +143,24 @@ final class AppendPipeline implements Runnable {
                 awaitSockets();
                 doCycle(System.nanoTime());
             }
+            endWriter();
         } catch (IOException | RuntimeException | Error e) {
             end = "the client has failed: " + e;
         }
         end(end);
+    }
+
+    /** Frees an unnamed writer's row if that is quick. The row stays if an outcome may still be looked up in it. */
+    private void endWriter() throws IOException {
+        boolean isDone = writer != null && !writer.isNamed() && writer.id() != 0 && !results.isAnyUncertain();
+        if (!isDone || link == null || !link.isIdle() || isUnderWay()) {
+            return;
+        }
+        closedByNs = Deadlines.earlier(closedByNs, System.nanoTime() + LONGEST_END_NS);
+        link.send(AppendCall.control(Requests.of("WRITEREND", Long.toString(writer.id()))), System.nanoTime());
+        while (link != null && !link.isIdle() && closedByNs - System.nanoTime() > 0) {
+            selector.select(onReady, waitMs());
+        }
     }
 
     /** Whether a caller still waits for an append. */
@@ -160,6 +189,9 @@ final class AppendPipeline implements Runnable {
         takeFound();
         expire(nowNs);
         tendLinks(nowNs);
+        if (writer != null && writer.isReplaced()) {
+            failWaiting(() -> new WriterReplacedException(writer.name()));
+        }
         if (link == null && hasWaiting() && search == null && searchAgainAtNs - nowNs <= 0) {
             searchLeader();
         }
@@ -188,7 +220,7 @@ final class AppendPipeline implements Runnable {
             while (!returned.isEmpty()) {
                 waiting.addFirst(returned.pollLast());
             }
-            writing.write(waiting, nowNs);
+            writing.write(sequencer, nowNs);
         } catch (IOException e) {
             onBroken(writing, e);
         }
@@ -208,7 +240,7 @@ final class AppendPipeline implements Runnable {
                 ready.read(onReply);
             }
             if (key.isValid() && key.isWritable()) {
-                ready.write(NOTHING, System.nanoTime());
+                ready.write(null, System.nanoTime());
             }
         } catch (IOException e) {
             onBroken(ready, e);
@@ -216,8 +248,12 @@ final class AppendPipeline implements Runnable {
     }
 
     private void onReply(AppendCall call, Reply reply) {
-        if (reply instanceof Reply.Number index) {
-            complete(call, index.value());
+        if (call.isControl()) {
+            onControlReply(call, reply);
+        } else if (reply instanceof Reply.Number index) {
+            silenceNs = AppendLink.SILENCE_NS;
+            sequencer.onAccepted(call);
+            results.complete(call, index.value());
         } else if (reply instanceof Reply.Failure failure) {
             onFailure(call, failure);
         } else {
@@ -225,20 +261,68 @@ final class AppendPipeline implements Runnable {
         }
     }
 
+    private void onControlReply(AppendCall call, Reply reply) {
+        if (reading != link || call.frame != writer.registration()) {
+            return;
+        }
+        if (Replies.isNotLeader(reply) || Replies.isNoLeader(reply) || Replies.isUncertain(reply)) {
+            leaveLeader((Reply.Failure) reply);
+            return;
+        }
+        sequencer.onRegistration(reply);
+        if (writer.isNamed() && Replies.isLoggedOut(reply)) {
+            retireLink();
+        }
+    }
+
     private void onFailure(AppendCall call, Reply.Failure failure) {
-        if (!Replies.isNotLeader(failure) && !Replies.isNoLeader(failure)) {
-            fail(call, Replies.exception(failure));
+        boolean hasWriter = call.writerId != 0;
+        if (Replies.isNotLeader(failure) || Replies.isNoLeader(failure) || hasWriter && Replies.isUncertain(failure)) {
+            call.mayBeStored |= Replies.isUncertain(failure);
+            leaveLeader(failure);
+            returned.add(call);
+        } else if (hasWriter && isWriterGone(failure)) {
+            writer.onExpired(call.writerId);
+            leaveLeader(failure); // All appends in flight come back before any is sent under a new writer.
+            returned.add(call);
+        } else if (hasWriter && failure.code().equals("SKIPPED")) {
+            onSkipped(call, failure);
+        } else if (hasWriter && failure.code().equals("TRIMMED")) {
+            fail(call, new UncertainException("the record of number " + call.number + " has been trimmed"));
+        } else if (failure.code().equals("CONFLICT")) {
+            results.reject(call, Replies.exception(failure)); // A repeat is recognized before its condition is checked.
+        } else {
+            fail(call, call.batch == null ? Replies.exception(failure) : Replies.batchException(failure));
             if (Replies.isLoggedOut(failure) && reading == link) {
                 retireLink();
             }
-            return;
         }
+    }
+
+    /** A cluster that was re-created or restored may not support writers at all. */
+    private boolean isWriterGone(Reply.Failure failure) {
+        return failure.code().equals("EXPIRED")
+                || !writer.isNamed() && (Replies.isBelowLevel(failure) || Replies.isUnknownCommand(failure));
+    }
+
+    /** The number is not in the log and never will be. Typically a rejection was lost with its connection. */
+    private void onSkipped(AppendCall call, Reply.Failure failure) {
+        if (writer.isNamed()) {
+            writer.onSettled(call.number);
+            results.reject(call, new ServerErrorException(failure.text()));
+        } else {
+            call.writerId = 0;
+            call.mayBeStored = false;
+            waiting.add(call); // Its new number must follow all that are taken.
+        }
+    }
+
+    private void leaveLeader(Reply.Failure failure) {
         if (reading == link) { // else the link has been replaced, and its answer is old
             finder.leaderIs(Replies.isNotLeader(failure) ? Replies.leaderAddress(failure) : null);
             retireLink();
             searchAgainAtNs = System.nanoTime() + PAUSE_NS;
         }
-        returned.add(call);
     }
 
     private void retireLink() {
@@ -266,7 +350,12 @@ final class AppendPipeline implements Runnable {
     }
 
     private void onLost(AppendCall call) {
-        fail(call, new UncertainException("the connection to the leader broke before it answered"));
+        if (call.writerId == 0) {
+            fail(call, new UncertainException("the connection to the leader broke before it answered"));
+        } else {
+            call.mayBeStored = true;
+            returned.add(call);
+        }
     }
 
     // Time.
@@ -284,7 +373,11 @@ final class AppendPipeline implements Runnable {
 
     private void expire(Deque<AppendCall> unsent, long nowNs) {
         while (!unsent.isEmpty() && endNs(unsent.peek()) - nowNs <= 0) {
-            fail(unsent.poll(), new UnavailableException("no leader accepted the append in time" + finder.because()));
+            AppendCall call = unsent.poll();
+            String what = call.kind == AppendCall.Kind.LAST_APPENDED
+                    ? "answered"
+                    : call.mayBeStored ? "confirmed the append" : "accepted the append";
+            fail(call, new UnavailableException("no leader " + what + " in time" + finder.because()));
         }
     }
 
@@ -301,7 +394,10 @@ final class AppendPipeline implements Runnable {
 
     private void tendLinks(long nowNs) {
         if (link != null && link.isSilent(nowNs)) {
-            if (link.isProbing()) {
+            if (link.isProbing() || link.isRepeatable()) {
+                if (!link.isProbing()) {
+                    silenceNs = Math.min(2 * silenceNs, LONGEST_SILENCE_NS);
+                }
                 finder.suspect(link.address(), "does not answer");
                 drop(link);
             } else if (hasWaiting() || !link.isAwaited()) {
@@ -311,7 +407,7 @@ final class AppendPipeline implements Runnable {
         }
         for (int i = retired.size() - 1; i >= 0; i--) {
             AppendLink old = retired.get(i);
-            if (old.isIdle() || !old.isAwaited()) {
+            if (old.isIdle() || !old.isAwaited() || old.isRepeatable() && old.isSilent(nowNs)) {
                 drop(old);
             }
         }
@@ -372,10 +468,11 @@ final class AppendPipeline implements Runnable {
             return;
         }
         NodeConnection connection = done.join();
-        AppendLink found = new AppendLink(connection, line);
+        AppendLink found = new AppendLink(connection, line, silenceNs);
         try {
             connection.moveTo(selector, found);
             link = found;
+            sequencer.onNewLink();
         } catch (IOException e) {
             finder.suspect(connection.address(), e);
             connection.close();
@@ -385,23 +482,21 @@ final class AppendPipeline implements Runnable {
     /** Ends all appends that wait, because the nodes refuse this client. */
     private void refuse(String reason) {
         searchAgainAtNs = System.nanoTime() + REFUSED_PAUSE_NS;
+        failWaiting(() -> new AccessException(reason));
+    }
+
+    private void failWaiting(Supplier<QuorumLogException> reason) {
         for (Deque<AppendCall> unsent : List.of(returned, waiting)) {
             while (!unsent.isEmpty()) {
-                fail(unsent.poll(), new AccessException(reason));
+                fail(unsent.poll(), reason.get());
             }
         }
     }
 
     // Ends.
 
-    private void complete(AppendCall call, long index) {
-        room.giveBack(call.frame.length);
-        call.result.complete(index);
-    }
-
     private void fail(AppendCall call, QuorumLogException e) {
-        room.giveBack(call.frame.length);
-        call.result.completeExceptionally(e);
+        results.fail(call, e);
     }
 
     private void end(String reason) {
@@ -423,7 +518,9 @@ final class AppendPipeline implements Runnable {
         for (AppendCall call = submitted.poll(); call != null; call = submitted.poll()) {
             returned.add(call);
         }
+        int repeats = 0;
         for (AppendCall call : returned) {
+            repeats += call.mayBeStored ? 1 : 0;
             fail(call, new UnavailableException(reason));
         }
         if (!inFlight.isEmpty() || !returned.isEmpty()) { // The caller may not look at the futures any more.
@@ -431,8 +528,8 @@ final class AppendPipeline implements Runnable {
                     Level.WARNING,
                     "{0}: {1} appends were not sent, and {2} may or may not be in the log",
                     reason,
-                    returned.size(),
-                    inFlight.size());
+                    returned.size() - repeats,
+                    inFlight.size() + repeats);
         }
         try {
             selector.close();

@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedSelectorException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -58,6 +59,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private volatile CompletableFuture<NodeConnection> search; // for the next one, or null
     private volatile boolean closed;
     private long position; // 0: where the log begins
+    private String since; // where to read until the first entry has been returned; null: at position
     private volatile String clusterId = ""; // of the log that was read; empty while no node named one
 
     private long lastTerm; // of the entry before position; 0: not known
@@ -83,6 +85,12 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         this.seeksFirst = position == 0;
     }
 
+    LogTail(LeaderFinder finder, long timeoutNs, Instant from) {
+        this(finder, timeoutNs, 0);
+        since = Requests.since(from);
+        seeksFirst = false;
+    }
+
     LogTail(LeaderFinder finder, long timeoutNs, Position after) {
         this(finder, timeoutNs, after.index() == 0 ? 0 : after.index() + 1);
         clusterId = after.clusterId();
@@ -93,7 +101,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
 
     /**
      * Returns the position of the last entry returned. Store it to resume with
-     * {@link QuorumLogClient#tailAfter(Position)}.
+     * {@link QuorumLogClient#tailAfter(Position)}. A tail opened at a time reports the start of the log until it has
+     * returned an entry.
      */
     public Position checkpoint() {
         return new Position(clusterId, Math.max(0, position - 1), lastTerm, lastTerm == 0 ? 0 : lastTimestampMs);
@@ -135,6 +144,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         }
         Entry entry = fetched.poll();
         position = entry.index() + 1;
+        since = null;
         lastTerm = entry.term();
         lastTimestampMs = entry.timestampMs();
         hasCheckpoint = true;
@@ -277,7 +287,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
         asked = true;
         readAnswered = false;
         anyFound = false;
-        byte[] read = Requests.read(rereadsLast() ? position - 1 : position, BATCH, Requests.SLICE_MS);
+        String from = since != null ? since : Long.toString(rereadsLast() ? position - 1 : position);
+        byte[] read = Requests.read(from, BATCH, Requests.SLICE_MS);
         connection.send(Requests.joined(read, verifying ? Requests.LAST : Requests.LEADER), answerByNs);
     }
 

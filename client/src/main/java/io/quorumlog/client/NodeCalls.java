@@ -43,7 +43,7 @@ final class NodeCalls implements AutoCloseable {
             }
             if (reply != null) {
                 rounds.answered();
-                if (!mustBeRepeated(reply)) {
+                if (!mustBeRepeated(reply) && !(repeatable && Replies.isUncertain(reply))) {
                     return reply;
                 }
             }

@@ -12,35 +12,45 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
 /**
  * A client for a quorumlog cluster. It is thread-safe, and one instance is enough for a whole application.
  *
- * <p>The client discovers the leader and follows it through failovers. It retries requests that are known not to have
- * been executed, within one timeout per call. It never retries an append whose outcome is unknown, and throws an
- * {@link UncertainException} instead. If the nodes deny the client access, a call fails immediately with an
- * {@link AccessException}.
+ * <p>The client discovers the leader and follows it through failovers. It appends each entry exactly once: it numbers
+ * its appends and repeats them after a failover, and the cluster discards duplicates. Each call has one timeout. If the
+ * nodes deny the client access, a call fails immediately with an {@link AccessException}.
  *
- * <p>Calls that contact a node block until the node replies, except for {@link #appendAsync} and
- * {@link #appendIfAsync}. Blocking calls can be interrupted. An interrupted call throws an {@link UncertainException}
+ * <p>Exactly-once appends need feature level 3. Below that level, and with {@link Builder#plain}, the client never
+ * repeats an append whose outcome is unknown, and throws an {@link UncertainException} instead.
+ *
+ * <p>Calls that contact a node block until the node replies, except for those whose names end in
+ * {@code Async}. Blocking calls can be interrupted. An interrupted call throws an {@link UncertainException}
  * if an append or a transfer was in flight, and otherwise an {@link UnavailableException}. The thread's interrupt
  * status remains set. On the client's I/O thread, blocking calls throw an {@link IllegalStateException} and send
  * nothing.
  *
- * <p>All appends, blocking or not, share one connection to the leader. They are appended in call order as long as the
- * leader does not change. Futures are completed on the client's I/O thread, so their callbacks must not block.
+ * <p>All appends, blocking or not, share one connection to the leader. They are appended in call order, which plain
+ * appends keep only as long as the leader does not change.
+ * Futures are completed on the client's I/O thread, so their callbacks must not block.
  */
 public final class QuorumLogClient implements AutoCloseable {
     /** The largest payload that a node can be configured to accept, in bytes. */
     public static final int MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
+
+    /** The largest number of entries in a batch. */
+    public static final int MAX_BATCH_ENTRIES = 1000;
+
+    /** The largest total size of a batch's payloads, in bytes. It does not apply to a batch of one entry. */
+    public static final int MAX_BATCH_BYTES = 256 * 1024;
 
     /** The default nodes to contact first: the three that {@code scripts/cluster start} starts. */
     public static final String DEFAULT_SERVERS = "127.0.0.1:6500,127.0.0.1:6501,127.0.0.1:6502";
@@ -51,6 +61,7 @@ public final class QuorumLogClient implements AutoCloseable {
     private final LeaderFinder finder;
     private final NodeCalls calls;
     private final AppendPipeline pipeline;
+    private final Appends appends;
     private final CallTime callTime;
     private volatile boolean closed;
 
@@ -58,11 +69,13 @@ public final class QuorumLogClient implements AutoCloseable {
         this.callTime = CallTime.of(builder.timeout, builder.timeoutIsOfIdleness);
         this.finder = new LeaderFinder(builder.servers, access);
         this.calls = new NodeCalls(finder, callTime);
+        Writer writer = builder.isPlain ? null : new Writer(builder.writerName);
         try {
-            this.pipeline = new AppendPipeline(finder, callTime, builder.maxInflightBytes);
+            this.pipeline = new AppendPipeline(finder, callTime, builder.maxInflightBytes, writer);
         } catch (IOException e) {
             throw new UncheckedIOException("can't open a selector", e);
         }
+        this.appends = new Appends(pipeline, calls, builder.writerName == null ? null : writer);
     }
 
     /**
@@ -92,9 +105,11 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws UnavailableException if no leader accepted the entry within the timeout, too many bytes were in flight
      *     (see {@link #appendAsync}), or the client is closed.
      * @throws ServerErrorException if the leader rejects the entry for another reason.
+     * @throws IllegalStateException if the client is a named writer, whose appends need a number.
      */
     public long append(byte[] payload) {
-        return submitAndWait(Requests.append(checkedPayload(payload)));
+        appends.checkMayBlock();
+        return Appends.await(appendAsync(payload));
     }
 
     /**
@@ -104,7 +119,8 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws ConflictException if the last client entry has a different index. Nothing was appended.
      */
     public long appendIf(long last, byte[] payload) {
-        return submitAndWait(Requests.appendIf(last, checkedPayload(payload)));
+        appends.checkMayBlock();
+        return Appends.await(appendIfAsync(last, payload));
     }
 
     /**
@@ -118,7 +134,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * @throws UnavailableException if no capacity became available, the wait was interrupted, or the client is closed.
      */
     public CompletableFuture<Long> appendAsync(byte[] payload) {
-        return pipeline.submit(Requests.append(checkedPayload(payload)));
+        return appends.submit(appends.unnumbered(), null, payload);
     }
 
     /**
@@ -128,7 +144,126 @@ public final class QuorumLogClient implements AutoCloseable {
      * @return a future that completes with the index, or with an exception that {@link #appendIf} would throw.
      */
     public CompletableFuture<Long> appendIfAsync(long last, byte[] payload) {
-        return pipeline.submit(Requests.appendIf(last, checkedPayload(payload)));
+        return appends.submit(appends.unnumbered(), last, payload);
+    }
+
+    /**
+     * Appends an entry under the caller's own sequence number. If that number is already in the log, the call returns
+     * its index and appends nothing, whatever the payload. After an append has failed, higher numbers fail too until
+     * you repeat it or give it up with {@link #outcome(long)}. Otherwise the call behaves like {@link #append(byte[])}.
+     *
+     * @param number 1 or greater. Numbers must increase, and may have gaps.
+     * @throws WriterReplacedException if another client has taken over the name.
+     * @throws ServerErrorException if the number was skipped or given up, or the cluster is below feature level 3.
+     * @throws IllegalStateException if the client is not a {@linkplain Builder#writer named writer}.
+     */
+    public long append(long number, byte[] payload) {
+        appends.checkMayBlock();
+        return Appends.await(appendAsync(number, payload));
+    }
+
+    /** Like {@link #append(long, byte[])}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<Long> appendAsync(long number, byte[] payload) {
+        return appends.submit(appends.numbered(number), null, payload);
+    }
+
+    /** Combines {@link #append(long, byte[])} and {@link #appendIf(long, byte[])}. A conflict leaves the number unused. */
+    public long appendIf(long number, long last, byte[] payload) {
+        appends.checkMayBlock();
+        return Appends.await(appendIfAsync(number, last, payload));
+    }
+
+    /** Like {@link #appendIf(long, long, byte[])}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<Long> appendIfAsync(long number, long last, byte[] payload) {
+        return appends.submit(appends.numbered(number), last, payload);
+    }
+
+    /**
+     * Appends entries atomically: all of them get consecutive indexes, or none is appended. Otherwise the call behaves
+     * like {@link #append(byte[])}.
+     *
+     * @param payloads at least one.
+     * @return the entries' indexes.
+     * @throws TooBigException if the batch exceeds {@link #MAX_BATCH_ENTRIES} or {@link #MAX_BATCH_BYTES}.
+     * @throws ServerErrorException if the cluster is below feature level 3.
+     */
+    public List<Long> appendAll(List<byte[]> payloads) {
+        return appends.appendAllAndWait(appends.unnumbered(), null, payloads);
+    }
+
+    /** Like {@link #appendAll(List)}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<List<Long>> appendAllAsync(List<byte[]> payloads) {
+        return appends.submitAll(appends.unnumbered(), null, payloads);
+    }
+
+    /** Like {@link #appendAll(List)}, with the condition of {@link #appendIf(long, byte[])}. */
+    public List<Long> appendAllIf(long last, List<byte[]> payloads) {
+        return appends.appendAllAndWait(appends.unnumbered(), last, payloads);
+    }
+
+    /** Like {@link #appendAllIf(long, List)}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<List<Long>> appendAllIfAsync(long last, List<byte[]> payloads) {
+        return appends.submitAll(appends.unnumbered(), last, payloads);
+    }
+
+    /**
+     * Combines {@link #appendAll(List)} and {@link #append(long, byte[])}. The entries take consecutive sequence
+     * numbers, starting with {@code number}. A repeat must be the same batch.
+     */
+    public List<Long> appendAll(long number, List<byte[]> payloads) {
+        return appends.appendAllAndWait(appends.numbered(number), null, payloads);
+    }
+
+    /** Like {@link #appendAll(long, List)}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<List<Long>> appendAllAsync(long number, List<byte[]> payloads) {
+        return appends.submitAll(appends.numbered(number), null, payloads);
+    }
+
+    /** Like {@link #appendAll(long, List)}, with the condition of {@link #appendIf(long, byte[])}. */
+    public List<Long> appendAllIf(long number, long last, List<byte[]> payloads) {
+        return appends.appendAllAndWait(appends.numbered(number), last, payloads);
+    }
+
+    /** Like {@link #appendAllIf(long, long, List)}, but does not wait; see {@link #appendAsync(byte[])}. */
+    public CompletableFuture<List<Long>> appendAllIfAsync(long number, long last, List<byte[]> payloads) {
+        return appends.submitAll(appends.numbered(number), last, payloads);
+    }
+
+    /**
+     * Returns the named writer's highest sequence number that is known to be in the log or given up, or 0 if there is
+     * none. Resume with the next number. The call waits for this client's earlier appends. Like the first append, it
+     * takes over the name from any other client.
+     *
+     * @throws IllegalStateException if the client is not a {@linkplain Builder#writer named writer}.
+     * @throws UnavailableException if no leader replied within the timeout, or the client is closed.
+     * @throws ServerErrorException if the cluster is below feature level 3 or has no room for another name.
+     */
+    public long lastAppended() {
+        return appends.lastAppended();
+    }
+
+    /**
+     * Finds out what became of an uncertain append. If the entry is not in the log, the call ensures that it never will
+     * be, so you can safely append it again. A named writer needs a new number for that.
+     *
+     * @return the entry's index, or the first index of a batch; empty if nothing was appended.
+     * @throws UncertainException if the outcome is still unknown: no leader replied, the cluster no longer has the
+     *     record, or the request was sent without a writer.
+     */
+    public OptionalLong outcome(UncertainException uncertain) {
+        checkOpen();
+        return appends.outcome(uncertain);
+    }
+
+    /**
+     * Like {@link #outcome(UncertainException)}, for one of the named writer's sequence numbers. The call gives up all
+     * unused numbers up to this one.
+     *
+     * @throws IllegalStateException if the client is not a {@linkplain Builder#writer named writer}.
+     */
+    public OptionalLong outcome(long number) {
+        checkOpen();
+        return appends.outcome(number);
     }
 
     /**
@@ -156,13 +291,18 @@ public final class QuorumLogClient implements AutoCloseable {
      *     {@code BLOCK 0}, which waits indefinitely.
      */
     public List<Entry> read(long from, int count, long blockMs) {
+        List<Entry> entries = readWaiting(Long.toString(from), count, blockMs);
+        checkPlace(from, entries);
+        return entries;
+    }
+
+    private List<Entry> readWaiting(String from, int count, long blockMs) {
         long endNs = Deadlines.after(Duration.ofMillis(blockMs));
         while (true) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
             long sliceMs = Math.max(0, Math.min(Requests.SLICE_MS, leftMs));
             List<Entry> entries = Replies.entries(calls().read(Requests.read(from, count, sliceMs), sliceMs));
             if (!entries.isEmpty() || leftMs <= sliceMs) {
-                checkPlace(from, entries);
                 return entries;
             }
         }
@@ -171,6 +311,43 @@ public final class QuorumLogClient implements AutoCloseable {
     /** Like {@link #read(long, int)}, but waits up to {@code wait} for the first entry, in addition to the timeout. */
     public List<Entry> read(long from, int count, Duration wait) {
         return read(from, count, TimeUnit.NANOSECONDS.toMillis(Deadlines.ns(wait)));
+    }
+
+    /**
+     * Like {@link #read(long, int)}, but starts at the first remaining entry whose timestamp is not before {@code from}.
+     * To continue, read from the index after the last entry returned.
+     *
+     * @throws ServerErrorException if the node is older than version 0.3.
+     */
+    public List<Entry> read(Instant from, int count) {
+        return read(from, count, Duration.ZERO);
+    }
+
+    /** Like {@link #read(Instant, int)}, but waits up to {@code wait} for the first entry, in addition to the timeout. */
+    public List<Entry> read(Instant from, int count, Duration wait) {
+        return readWaiting(Requests.since(from), count, TimeUnit.NANOSECONDS.toMillis(Deadlines.ns(wait)));
+    }
+
+    /**
+     * Like {@link #read(long, int)}, but linearizable: whichever node replies, it has every entry that was committed
+     * before the call.
+     *
+     * @throws UnavailableException if no node could reach a leader within the timeout, or the client is closed.
+     * @throws ServerErrorException if the node is older than version 0.3.
+     */
+    public List<Entry> readFresh(long from, int count) {
+        List<Entry> entries = readFresh(Long.toString(from), count);
+        checkPlace(from, entries);
+        return entries;
+    }
+
+    /** Combines {@link #read(Instant, int)} and {@link #readFresh(long, int)}. */
+    public List<Entry> readFresh(Instant from, int count) {
+        return readFresh(Requests.since(from), count);
+    }
+
+    private List<Entry> readFresh(String from, int count) {
+        return Replies.entries(calls().read(Requests.of("READ", from, "COUNT", Integer.toString(count), "FRESH"), 0));
     }
 
     /**
@@ -197,6 +374,15 @@ public final class QuorumLogClient implements AutoCloseable {
      */
     public long last() {
         return Replies.number(calls().leader(Requests.LAST, true));
+    }
+
+    /**
+     * Like {@link #last}, and equally linearizable, but a follower can reply too.
+     *
+     * @throws ServerErrorException if the node is older than version 0.3.
+     */
+    public long lastFresh() {
+        return Replies.number(calls().any(Requests.LAST_FRESH));
     }
 
     /**
@@ -315,6 +501,32 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     /**
+     * Like {@link #tail(long)}, but starts at the first remaining entry whose timestamp is not before {@code from}. It
+     * needs nodes of version 0.3 or later. After its first entry, the tail resumes by index.
+     */
+    public LogTail tail(Instant from) {
+        return new LogTail(finder, callTime.timeoutNs(), from);
+    }
+
+    /** Like {@link #tail(long, TailListener)}, but starts as {@link #tail(Instant)} does. */
+    public Subscription tail(Instant from, TailListener listener) {
+        return new Subscription(tail(from), listener);
+    }
+
+    /**
+     * Opens a tail at the end of the log. Unlike {@link #tail(long)}, this method blocks and can fail as {@link #last}
+     * does. The tail delivers every entry that is committed after this method returns.
+     */
+    public LogTail tailFromEnd() {
+        return tail(last() + 1);
+    }
+
+    /** Like {@link #tail(long, TailListener)}, but starts as {@link #tailFromEnd()} does. */
+    public Subscription tailFromEnd(TailListener listener) {
+        return new Subscription(tailFromEnd(), listener);
+    }
+
+    /**
      * Resumes reading after a stored {@link LogTail#checkpoint()}. The tail first verifies that the log still holds that
      * entry, and throws a {@link HistoryChangedException} if it does not.
      */
@@ -330,7 +542,8 @@ public final class QuorumLogClient implements AutoCloseable {
     /**
      * Stops accepting appends, and waits up to one second for pending ones. After that, unsent appends fail with an
      * {@link UnavailableException}, appends in flight fail with an {@link UncertainException}, and a warning is logged.
-     * Other calls in progress may run until their timeout, and new calls are rejected. Tails are not affected.
+     * Other calls in progress may run until their timeout, and new calls are rejected. Tails are not affected. An
+     * unnamed writer is unregistered, but a named one keeps its last number.
      *
      * <p>This method can be called from any thread, but does not wait on the client's I/O thread. Calling it again has
      * no effect.
@@ -342,30 +555,6 @@ public final class QuorumLogClient implements AutoCloseable {
         calls.close();
     }
 
-    private static byte[] checkedPayload(byte[] payload) {
-        if (payload.length > MAX_PAYLOAD_BYTES) {
-            throw new TooBigException(
-                    "the payload of " + payload.length + " bytes exceeds the maximum of " + MAX_PAYLOAD_BYTES);
-        }
-        return payload;
-    }
-
-    private long submitAndWait(byte[] frame) {
-        checkMayBlock();
-        try {
-            return pipeline.submit(frame).get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UncertainException("interrupted before the leader answered");
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof QuorumLogException cause) {
-                cause.fillInStackTrace(); // of this thread, not the client's; only this caller has the exception
-                throw cause;
-            }
-            throw new IllegalStateException(e.getCause());
-        }
-    }
-
     private NodeCalls calls() {
         checkOpen();
         return calls;
@@ -375,14 +564,7 @@ public final class QuorumLogClient implements AutoCloseable {
         if (closed) {
             throw new UnavailableException("the client is closed");
         }
-        checkMayBlock();
-    }
-
-    private void checkMayBlock() {
-        if (pipeline.isOwnThread()) {
-            throw new IllegalStateException(
-                    "blocking calls are not allowed on the client's I/O thread: they would delay all appends");
-        }
+        appends.checkMayBlock();
     }
 
     /** Configures and creates clients. A builder is not thread-safe, but it can be reused. */
@@ -393,6 +575,8 @@ public final class QuorumLogClient implements AutoCloseable {
         private Duration timeout = DEFAULT_TIMEOUT;
         private boolean timeoutIsOfIdleness;
         private long maxInflightBytes = DEFAULT_MAX_INFLIGHT_BYTES;
+        private String writerName;
+        private boolean isPlain;
         private Access access = Access.ANONYMOUS;
         private Path tlsCa;
         private Path tlsCert;
@@ -453,6 +637,35 @@ public final class QuorumLogClient implements AutoCloseable {
                 throw new IllegalArgumentException("maxInflightBytes " + maxInflightBytes + ": must be at least 1");
             }
             this.maxInflightBytes = maxInflightBytes;
+            return this;
+        }
+
+        /**
+         * Makes the client a named writer, which can resume after a crash of its own process. Its appends carry your
+         * sequence numbers: see {@link QuorumLogClient#append(long, byte[])} and {@link QuorumLogClient#lastAppended}.
+         * The cluster remembers the name until WRITEREND frees it. The client that registers a name last holds it, and
+         * earlier ones fail with a {@link WriterReplacedException}. Named writers need feature level 3.
+         *
+         * @param name 1 to 64 printable ASCII characters without spaces.
+         * @throws IllegalArgumentException if the name is invalid.
+         */
+        public Builder writer(String name) {
+            if (!name.matches("[!-~]{1,64}")) {
+                throw new IllegalArgumentException(
+                        "writer name '" + name + "': must be 1 to 64 printable ASCII characters without spaces");
+            }
+            writerName = name;
+            isPlain = false;
+            return this;
+        }
+
+        /**
+         * Appends without a writer, which replaces {@link #writer}. The client registers nothing, and an append that is
+         * in flight during a failover ends with an {@link UncertainException}.
+         */
+        public Builder plain() {
+            writerName = null;
+            isPlain = true;
             return this;
         }
 

@@ -1,6 +1,6 @@
 /**
  * The Java client library. {@link io.quorumlog.client.QuorumLogClient} discovers the leader, follows it through
- * failovers, and never retries an append whose outcome is uncertain. {@link io.quorumlog.client.LogTail} reads the log
+ * failovers, and appends each entry exactly once. {@link io.quorumlog.client.LogTail} reads the log
  * as it grows.
  *
  * <p>Java caches successful DNS lookups for 30 seconds and failed ones for 10 seconds. If your nodes keep their host
@@ -10,6 +10,7 @@
  * <p>Implementation notes: a {@code NodeConnection} is used by one thread at a time, and each of its waits has a
  * deadline. {@code LeaderFinder} queries the nodes to find the leader. {@code NodeCalls} runs requests on the caller's
  * thread, using connections from {@code ConnectionPool}. Appends go through {@code AppendPipeline}, whose thread
- * pipelines them on one connection and tracks which have been sent. Each {@code LogTail} has its own connection.
+ * pipelines them on one connection and tracks which have been sent. {@code Sequencer} registers the {@code Writer} and
+ * numbers the appends. Each {@code LogTail} has its own connection.
  */
 package io.quorumlog.client;

@@ -34,6 +34,9 @@ public final class FakeNode implements AutoCloseable {
     private final List<String> received = Collections.synchronizedList(new ArrayList<>());
     private final List<String> log;
     private final AtomicLong first; // index of the log's first entry that is not trimmed
+    private final FakeWriters writers;
+    private final AtomicInteger registrations = new AtomicInteger();
+    private volatile int level = 1;
     private final AtomicInteger connections = new AtomicInteger();
     private volatile Script script = (words, session) -> false;
     private volatile String leaderAddress = "";
@@ -51,10 +54,11 @@ public final class FakeNode implements AutoCloseable {
 
     /** A node on a socket of this factory's, such as one that speaks TLS. */
     public FakeNode(ServerSocketFactory sockets) {
-        this(sockets, new ArrayList<>(), new AtomicLong(1));
+        this(sockets, new ArrayList<>(), new AtomicLong(1), new FakeWriters());
     }
 
-    private FakeNode(ServerSocketFactory sockets, List<String> log, AtomicLong first) {
+    private FakeNode(ServerSocketFactory sockets, List<String> log, AtomicLong first, FakeWriters writers) {
+        this.writers = writers;
         this.log = log;
         this.first = first;
         try {
@@ -68,7 +72,7 @@ public final class FakeNode implements AutoCloseable {
 
     /** Another node with the same log. */
     public FakeNode peer() {
-        return new FakeNode(ServerSocketFactory.getDefault(), log, first);
+        return new FakeNode(ServerSocketFactory.getDefault(), log, first, writers);
     }
 
     public String address() {
@@ -88,6 +92,27 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode knowsNoLeader() {
         leaderAddress = "";
         return this;
+    }
+
+    /**
+     * At level 1, the default, it is a node of the first release and knows neither writers nor MULTI. At level 2 it
+     * knows and refuses them. At level 3 it supports them.
+     */
+    public FakeNode atLevel(int level) {
+        this.level = level;
+        return this;
+    }
+
+    /** Forgets all writers, at its peers as well. */
+    public void expireWriters() {
+        synchronized (log) {
+            writers.clear();
+        }
+    }
+
+    /** How many WRITER requests it has received. */
+    public int registrations() {
+        return registrations.get();
     }
 
     /** Names its cluster from now on. */
@@ -140,7 +165,7 @@ public final class FakeNode implements AutoCloseable {
         silent = false;
     }
 
-    /** Every request so far, its words joined by blanks, except for STATUS: every search for the leader asks that. */
+    /** Every request so far, its words joined by blanks, except for STATUS and WRITER, with which links begin. */
     public List<String> received() {
         return received;
     }
@@ -205,6 +230,7 @@ public final class FakeNode implements AutoCloseable {
         private boolean closed;
         private boolean hasMore; // what was read goes on behind the request in hand
         private boolean isKnown;
+        private List<List<String>> queued; // since MULTI, or null
 
         private Session(Socket socket) {
             this.socket = socket;
@@ -287,7 +313,9 @@ public final class FakeNode implements AutoCloseable {
         }
 
         private void answer(List<String> words) throws IOException, InterruptedException {
-            if (!words.get(0).equalsIgnoreCase("STATUS")) {
+            if (words.get(0).equals("WRITER")) {
+                registrations.incrementAndGet();
+            } else if (!words.get(0).equalsIgnoreCase("STATUS")) {
                 received.add(String.join(" ", words));
             }
             while (silent && !closed) {
@@ -308,7 +336,14 @@ public final class FakeNode implements AutoCloseable {
             return isKnown ? "+OK\r\n" : "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
         }
 
-        private String defaultReply(List<String> words) throws InterruptedException {
+        /** Runs a request as the node would, and returns the reply without sending it. */
+        public String defaultReply(List<String> words) throws InterruptedException {
+            if (level > 1 && (queued != null || words.get(0).equals("MULTI"))) {
+                return inBatch(words);
+            }
+            if (level > 1 && FakeWriters.COMMANDS.contains(words.get(0))) {
+                return asWriter(words);
+            }
             return switch (words.get(0).toUpperCase(Locale.ROOT)) {
                 case "PING" -> words.size() == 1 ? "+PONG\r\n" : bulk(words.get(1));
                 case "ECHO" -> bulk(words.get(1));
@@ -322,10 +357,52 @@ public final class FakeNode implements AutoCloseable {
             };
         }
 
+        private String asWriter(List<String> words) {
+            if (!leading()) {
+                return notLeader();
+            }
+            if (level < 3) {
+                return "-ERR the cluster is at feature level 2, but " + words.get(0) + " needs level 3\r\n";
+            }
+            synchronized (log) {
+                return writers.run(words, this::asLeader);
+            }
+        }
+
+        private String inBatch(List<String> words) {
+            if (queued == null) {
+                queued = new ArrayList<>();
+                return level < 3 ? "-ERR transactions are not supported\r\n" : "+OK\r\n";
+            }
+            if (!words.get(0).equals("EXEC")) {
+                queued.add(words);
+                return level < 3 ? "-ERR not executed\r\n" : "+QUEUED\r\n";
+            }
+            List<List<String>> batch = queued;
+            queued = null;
+            if (level < 3 || !leading()) {
+                return level < 3 ? "-EXECABORT discarded\r\n" : notLeader();
+            }
+            StringBuilder replies = new StringBuilder("*" + batch.size() + "\r\n");
+            synchronized (log) {
+                for (List<String> append : batch) {
+                    String reply = append.get(0).endsWith("ONCE") ? asWriter(append) : asLeader(append);
+                    if (reply.startsWith("-")) {
+                        return reply; // Only the first append of a client's batch can fail.
+                    }
+                    replies.append(reply);
+                }
+            }
+            return replies.toString();
+        }
+
         private String status() {
             StringBuilder status = new StringBuilder("# Node\r\nnode_id:" + id + "\r\n");
             if (!clusterId.isEmpty()) {
                 status.append("cluster_id:").append(clusterId).append("\r\n");
+            }
+            if (level > 1) {
+                status.append("level:").append(level).append("\r\n");
             }
             status.append("role:").append(leading() ? "leader" : "follower").append("\r\n");
             status.append("leader_address:").append(leaderAddress).append("\r\n");
@@ -370,7 +447,11 @@ public final class FakeNode implements AutoCloseable {
         }
 
         private String entries(List<String> words) throws InterruptedException {
-            int from = Integer.parseInt(words.get(1));
+            String start = words.get(1);
+            // Every entry has the timestamp 1000.
+            int from = !start.startsWith("@")
+                    ? Integer.parseInt(start)
+                    : Long.parseLong(start.substring(1)) <= 1000 ? 0 : Integer.MAX_VALUE;
             int count = Math.min(mostEntries, words.size() > 3 ? Integer.parseInt(words.get(3)) : 100);
             long blockMs = words.size() > 5 ? Long.parseLong(words.get(5)) : 0;
             long end = System.nanoTime() + blockMs * 1_000_000;

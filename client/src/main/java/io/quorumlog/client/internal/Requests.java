@@ -1,6 +1,7 @@
 package io.quorumlog.client.internal;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 
 /** Requests as bytes: RESP arrays of bulk strings. */
@@ -15,7 +16,9 @@ public final class Requests {
     public static final byte[] LEADER = of("LEADER");
     public static final byte[] MEMBERS = of("MEMBERS");
     public static final byte[] LAST = of("LAST");
+    public static final byte[] LAST_FRESH = of("LAST", "FRESH");
 
+    private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE / 2);
     private static final byte[] APPEND_HEAD = ascii("*2\r\n$6\r\nAPPEND\r\n$");
 
     private Requests() {}
@@ -37,6 +40,16 @@ public final class Requests {
     }
 
     public static byte[] read(long from, int count, long blockMs) {
+        return read(Long.toString(from), count, blockMs);
+    }
+
+    /** The start of a READ at a time. It is rounded down to milliseconds, as the entries' timestamps are. */
+    public static String since(Instant time) {
+        return "@" + (time.isBefore(Instant.EPOCH) ? 0 : (time.isAfter(LATEST) ? LATEST : time).toEpochMilli());
+    }
+
+    /** @param from an index, or the result of {@link #since}. */
+    public static byte[] read(String from, int count, long blockMs) {
         String plain = "READ " + from + " COUNT " + count;
         return of((blockMs > 0 ? plain + " BLOCK " + blockMs : plain).split(" "));
     }

@@ -1,0 +1,147 @@
+package io.quorumlog.client;
+
+import io.quorumlog.codec.resp.Reply;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides what the current link sends next. It registers the writer before the first append, numbers the appends, and
+ * holds back those that must wait. Used by the pipeline's thread.
+ */
+final class Sequencer {
+    private static final long REGISTER_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Deque<AppendCall> waiting;
+    private final Writer writer; // null: appends are always plain
+    private final CallResults results;
+    private long nextNumber = 1; // of an unnamed writer
+
+    // Of the current link:
+    private boolean registering;
+    private boolean refused; // it has refused the writer, so appends are plain
+    private boolean registersAgain;
+    private long registerAtNs;
+    private boolean draining; // nothing is sent until all appends in flight have ended
+    private int largestAccepted; // bytes of a frame
+
+    Sequencer(Deque<AppendCall> waiting, Writer writer, CallResults results) {
+        this.waiting = waiting;
+        this.writer = writer;
+        this.results = results;
+    }
+
+    void onNewLink() {
+        registering = false;
+        refused = false;
+        draining = false;
+        largestAccepted = 0;
+    }
+
+    /** The call to send next, or null. Calls that can't be sent any more are ended on the way. */
+    AppendCall peek(AppendLink link, long nowNs) {
+        AppendCall call = next(link, nowNs);
+        while (call != null && call.batch != null && !link.knowsMulti()) {
+            results.fail(waiting.poll(), Replies.batchesUnsupported());
+            call = next(link, nowNs);
+        }
+        return call;
+    }
+
+    private AppendCall next(AppendLink link, long nowNs) {
+        if (writer == null) {
+            return waiting.peek();
+        }
+        draining = draining && link.isAwaited();
+        for (AppendCall call = waiting.peek(); call != null && !draining; call = waiting.peek()) {
+            long id = writer.id();
+            if (call.mayBeStored && call.writerId != id) {
+                results.fail(waiting.poll(), new UncertainException("the writer expired before the leader answered"));
+            } else if (id == 0) {
+                return withoutWriter(call, nowNs);
+            } else if (!writer.isNamed()) {
+                return call;
+            } else if (call.kind == AppendCall.Kind.LAST_APPENDED) {
+                draining = link.isAwaited();
+                if (!draining) {
+                    results.complete(waiting.poll(), writer.last());
+                }
+            } else {
+                long failed = writer.failedBelow(call.number);
+                if (failed == 0) {
+                    return call;
+                }
+                results.fail(
+                        waiting.poll(),
+                        new UnavailableException("number " + call.number + " must wait because number " + failed
+                                + " has failed: repeat that append, or give it up with outcome(" + failed + ")"));
+            }
+        }
+        return null;
+    }
+
+    private AppendCall withoutWriter(AppendCall call, long nowNs) {
+        if (!registering && (!refused || registersAgain && registerAtNs - nowNs <= 0)) {
+            return AppendCall.control(writer.registration());
+        }
+        return refused ? call : null;
+    }
+
+    /** The link sends the call that {@link #peek} has returned. */
+    void take(AppendCall call) {
+        if (call.isControl()) {
+            registering = true;
+            return;
+        }
+        waiting.poll();
+        long id = writer == null ? 0 : writer.id();
+        if (id != 0) {
+            call.attempts++;
+            if (writer.isNamed()) {
+                writer.onSending(call.number, call.count());
+                // If the leader rejected this call and stored the next one, this number would be skipped for good.
+                draining = call.kind != AppendCall.Kind.APPEND || call.frame.length > largestAccepted;
+            } else if (call.writerId != id) {
+                call.number = nextNumber;
+                nextNumber += call.count();
+            }
+        }
+        call.writerId = id;
+    }
+
+    void onAccepted(AppendCall call) {
+        if (call.frame.length > largestAccepted && call.kind == AppendCall.Kind.APPEND) {
+            largestAccepted = call.frame.length;
+        }
+    }
+
+    /** Takes the current link's reply to WRITER, unless that is a redirect. */
+    void onRegistration(Reply reply) {
+        registering = false;
+        if (reply instanceof Reply.Array array
+                && array.values().size() >= 2
+                && array.values().get(0) instanceof Reply.Number id
+                && array.values().get(1) instanceof Reply.Number last
+                && id.value() > 0) {
+            writer.onRegistered(id.value(), last.value());
+            draining = true; // A plain append in flight may come back, and then needs a lower number than later ones.
+        } else if (writer.isNamed()) {
+            while (!waiting.isEmpty()) {
+                results.fail(waiting.poll(), refusal(reply));
+            }
+        } else {
+            refused = true;
+            registersAgain = Replies.isBelowLevel(reply);
+            registerAtNs = System.nanoTime() + REGISTER_AGAIN_NS;
+        }
+    }
+
+    private QuorumLogException refusal(Reply reply) {
+        if (Replies.isUnknownCommand(reply)) {
+            return new ServerErrorException("the named writer '" + writer.name()
+                    + "' needs feature level 3, which the leader does not support: upgrade the cluster");
+        }
+        return reply instanceof Reply.Failure failure
+                ? Replies.exception(failure)
+                : new ServerErrorException("unexpected reply to WRITER: expected an ID and a number");
+    }
+}
