@@ -76,6 +76,9 @@ public final class ClientMain {
             Options options = Options.parse(args, environment);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
             WebCommand web = isWeb(words) ? WebCommand.parse(texts(words.subList(1, words.size()))) : null;
+            if (options.writer() != null && (!words.isEmpty() || isTerminal)) {
+                throw Options.wrong("--writer needs commands from a file or a pipe on standard input");
+            }
             AccessOptions access = access(options);
             try (QuorumLogClient client = client(options, access)) {
                 if (web != null) {
@@ -101,6 +104,10 @@ public final class ClientMain {
         ReplyPrinter printer = new ReplyPrinter(output, false, options.format());
         if (words.isEmpty()) {
             return new Filter(client, runner, !options.retryUncertain(), printer, errors).run(in);
+        }
+        if (CommandRunner.command(words).equals("multi")) {
+            errors.line("multi needs several lines: pass multi, the appends and exec on standard input");
+            return false;
         }
         try {
             runner.run(words, printer, () -> false);
@@ -133,6 +140,9 @@ public final class ClientMain {
     private static QuorumLogClient client(Options options, AccessOptions access) throws Options.Ends {
         QuorumLogClient.Builder builder = QuorumLogClient.builder().servers(options.servers());
         try {
+            if (options.writer() != null) {
+                builder.writer(options.writer());
+            }
             if (access.user() != null) {
                 builder.user(access.user(), access.password());
             } else if (access.password() != null) {
@@ -221,6 +231,8 @@ public final class ClientMain {
         return switch (command) {
             case "append", "ping", "echo" -> 1;
             case "appendif" -> 2;
+            case "appendonce" -> 3;
+            case "appendifonce" -> 4;
             default -> Integer.MAX_VALUE;
         };
     }

@@ -1,7 +1,6 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.AccessException;
-import io.quorumlog.client.Entry;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
@@ -16,17 +15,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out one command and prints its result; the same for arguments, lines and the prompt. */
 final class CommandRunner {
     /** Commands for completion and suggestions. */
-    static final List<String> COMMANDS = Arrays.stream(Command.values())
-            .filter(command -> command.is(CommandFlag.IN_CLI))
-            .map(Command::lowerCaseName)
+    static final List<String> COMMANDS = Stream.concat(
+                    Arrays.stream(Command.values())
+                            .filter(command -> command.is(CommandFlag.IN_CLI))
+                            .map(Command::lowerCaseName),
+                    Stream.of("multi", "exec", "discard"))
+            .distinct()
             .toList();
-
-    /** How many entries a read asks for if it does not say. */
-    static final int DEFAULT_COUNT = 100;
 
     private static final int NOT_A_NUMBER = -1;
     private static final int MAX_MEMBER_ID = 65535;
@@ -38,6 +39,9 @@ final class CommandRunner {
     private final ErrorLines errors;
     private final boolean retryUncertain;
     private final boolean escaped;
+    private final boolean isNamedWriter;
+    private long lineNumber; // a named writer's sequence number
+    private volatile Transaction transaction; // null outside multi
 
     /** @param errors for what is to be told while a command goes on. */
     CommandRunner(QuorumLogClient client, Options options, ErrorLines errors) {
@@ -45,6 +49,29 @@ final class CommandRunner {
         this.errors = errors;
         this.retryUncertain = options.retryUncertain();
         this.escaped = options.escaped();
+        this.isNamedWriter = options.writer() != null;
+    }
+
+    /** Whether appends take their line numbers as sequence numbers. */
+    boolean isNamedWriter() {
+        return isNamedWriter;
+    }
+
+    /** The next command is from this line of the input. */
+    void atLine(long number) {
+        lineNumber = number;
+    }
+
+    /** Whether multi has begun a batch, which takes all appends. */
+    boolean isInBatch() {
+        return transaction != null;
+    }
+
+    /** A line has failed, so an open batch is incomplete and must not be appended. */
+    void abortBatch() {
+        if (transaction != null) {
+            transaction.abort();
+        }
     }
 
     /** Whether payloads to be appended are written as entries are printed. */
@@ -55,8 +82,8 @@ final class CommandRunner {
     /** Options that may stand behind a command. */
     static List<String> options(String command) {
         return switch (command) {
-            case "read" -> List.of("--raw", "--json");
-            case "tail" -> List.of("--state", SKIP_TRIMMED, "--raw", "--json");
+            case "read" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
+            case "tail" -> List.of(Start.SINCE, Start.LAST, "--state", SKIP_TRIMMED, "--raw", "--json");
             case "status", "members" -> List.of("--json");
             default -> List.of();
         };
@@ -71,15 +98,70 @@ final class CommandRunner {
      * @throws Output.ClosedException if its result could not be written.
      */
     void run(List<byte[]> words, ReplyPrinter printer, BooleanSupplier stop) {
+        try {
+            if (transaction == null) {
+                runAlone(words, printer, stop);
+            } else {
+                runInBatch(words, printer);
+            }
+        } catch (CommandFailure e) {
+            abortBatch();
+            throw e;
+        }
+    }
+
+    private void runInBatch(List<byte[]> words, ReplyPrinter printer) {
+        Transaction open = transaction;
+        switch (command(words)) {
+            case "append" -> {
+                checkCount(words, words.size() == 2);
+                open.add(null, payload(words.get(1)));
+                printer.hint("queued");
+            }
+            case "appendif" -> {
+                checkCount(words, words.size() == 3);
+                open.add(checkedNumber("last", words.get(1)), payload(words.get(2)));
+                printer.hint("queued");
+            }
+            case "exec" -> {
+                checkCount(words, words.size() == 1);
+                transaction = null;
+                open.exec(client, isNamedWriter ? lineNumber : 0).forEach(printer::index);
+            }
+            case "discard" -> {
+                transaction = null;
+                printer.hint("discarded");
+            }
+            default -> throw new CommandFailure("only append, appendif, exec and discard are allowed after multi");
+        }
+    }
+
+    private void runAlone(List<byte[]> words, ReplyPrinter printer, BooleanSupplier stop) {
         int count = words.size();
         switch (command(words)) {
+            case "multi" -> {
+                transaction = new Transaction(); // even if it is mistyped, so that its appends do not run one by one
+                checkCount(words, count == 1);
+                printer.hint("batch started: finish it with exec or discard");
+            }
+            case "exec", "discard" -> throw new CommandFailure(command(words) + " without multi");
+            case "writers" -> {
+                if (count == 1) {
+                    writers(printer);
+                } else {
+                    other(words, printer);
+                }
+            }
             case "append" -> {
                 checkCount(words, count == 2);
                 printer.index(append(payload(words.get(1))));
             }
             case "appendif" -> {
                 checkCount(words, count == 3);
-                printer.index(client.appendIf(checkedNumber("last", words.get(1)), payload(words.get(2))));
+                long last = checkedNumber("last", words.get(1));
+                byte[] payload = payload(words.get(2));
+                printer.index(
+                        isNamedWriter ? client.appendIf(lineNumber, last, payload) : client.appendIf(last, payload));
             }
             case "read" -> read(withoutFormat(words, 2), printer.as(format(words, 2)));
             case "tail" -> tail(withoutFormat(words, 1), printer.as(format(words, 1)), stop);
@@ -93,8 +175,8 @@ final class CommandRunner {
                 }
             }
             case "last" -> {
-                checkCount(words, count == 1);
-                printer.index(client.last());
+                checkCount(words, count == 1 || count == 2 && text(words.get(1)).equalsIgnoreCase("fresh"));
+                printer.index(count == 1 ? client.last() : client.lastFresh());
             }
             case "leader" -> {
                 checkCount(words, count == 1);
@@ -166,7 +248,7 @@ final class CommandRunner {
     private long append(byte[] payload) {
         for (int repeats = 0; ; repeats++) {
             try {
-                return client.append(payload);
+                return isNamedWriter ? client.append(lineNumber, payload) : client.append(payload);
             } catch (UncertainException e) {
                 if (!retryUncertain
                         || repeats == MOST_REPEATS
@@ -187,46 +269,11 @@ final class CommandRunner {
     }
 
     private void read(List<byte[]> words, ReplyPrinter printer) {
-        long count = DEFAULT_COUNT;
-        long blockMs = 0;
-        long from = words.size() < 2 ? NOT_A_NUMBER : number(words.get(1));
-        boolean understood = from >= 0 && words.size() % 2 == 0;
-        for (int i = 2; understood && i < words.size(); i += 2) {
-            String option = new String(words.get(i), StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
-            long value = number(words.get(i + 1));
-            if (option.equals("count")) {
-                count = value;
-            } else if (option.equals("block")) {
-                blockMs = value == 0 ? Long.MAX_VALUE : value;
-            }
-            understood = value >= 0 && (option.equals("count") || option.equals("block"));
-        }
-        if (understood) {
-            read(from, count, blockMs, printer);
-        } else {
+        ReadCommand read = ReadCommand.parse(texts(words.subList(1, words.size())));
+        if (read == null) {
             other(words, printer); // the node says what is wrong with it
-        }
-    }
-
-    /**
-     * A node answers with at most 4 MiB. It is asked again until all wanted entries have come, or there are no more.
-     */
-    private void read(long from, long count, long blockMs, ReplyPrinter printer) {
-        long next = from;
-        long left = count;
-        long waitMs = blockMs;
-        do {
-            List<Entry> entries = client.read(next, (int) Math.min(left, Integer.MAX_VALUE), waitMs);
-            if (entries.isEmpty()) {
-                break;
-            }
-            entries.forEach(printer::entry);
-            left -= entries.size();
-            next = entries.get(entries.size() - 1).index() + 1;
-            waitMs = 0;
-        } while (left > 0);
-        if (left == count) {
-            printer.noEntries();
+        } else {
+            read.run(client, printer);
         }
     }
 
@@ -243,9 +290,57 @@ final class CommandRunner {
         if (!rest.isEmpty() && text(rest.get(rest.size() - 1)).startsWith("--state")) {
             throw new CommandFailure("--state needs a file name: tail --state FILE");
         }
-        checkCount(words, rest.size() == 1 || rest.isEmpty() && state != null);
-        long from = rest.isEmpty() ? 0 : checkedNumber("from", rest.get(0));
-        new TailCommand(client, printer, state, skips ? errors : null).run(from, stop);
+        List<String> arguments = texts(rest);
+        boolean isFresh = arguments.removeIf("fresh"::equalsIgnoreCase);
+        Start start = Start.takeOption(arguments);
+        if (start == null) {
+            checkCount(words, arguments.size() == 1 || arguments.isEmpty() && state != null);
+            start = arguments.isEmpty() ? Start.at(0) : Start.ofWord(arguments.get(0));
+        } else if (!arguments.isEmpty()) {
+            throw Start.onlyOne();
+        }
+        if (start == null) {
+            throw notANumber("from", rest.get(0));
+        }
+        if (isFresh) {
+            client.lastFresh(); // A tail misses nothing, so only the failure without a leader is left to add.
+        }
+        new TailCommand(client, printer, state, skips ? errors : null).run(start, stop);
+    }
+
+    /** Lists all pages. */
+    private void writers(ReplyPrinter printer) {
+        long after = 0;
+        while (true) {
+            List<String> request = after == 0 ? List.of("WRITERS") : List.of("WRITERS", Long.toString(after));
+            Reply reply = sent(request.stream()
+                    .map(word -> word.getBytes(StandardCharsets.UTF_8))
+                    .toList());
+            if (reply instanceof Reply.Array page && page.values().isEmpty()) {
+                if (after == 0) {
+                    printer.reply(page);
+                }
+                return;
+            }
+            long last = lastWriterId(reply);
+            if (last <= after) {
+                throw new CommandFailure("unexpected reply to WRITERS: expected writers with increasing IDs");
+            }
+            if (after == 0) {
+                printer.hint("id\tname\tlast number\tlast index");
+            }
+            printer.reply(reply);
+            after = last;
+        }
+    }
+
+    private static long lastWriterId(Reply reply) {
+        return reply instanceof Reply.Array page
+                        && page.values().get(page.values().size() - 1) instanceof Reply.Array row
+                        && !row.values().isEmpty()
+                        && row.values().get(0) instanceof Reply.Number id
+                ? id.value()
+                : 0;
     }
 
     /** Sends a command as it was typed. */
@@ -285,6 +380,10 @@ final class CommandRunner {
         return new String(word, StandardCharsets.UTF_8);
     }
 
+    private static List<String> texts(List<byte[]> words) {
+        return words.stream().map(CommandRunner::text).collect(Collectors.toCollection(ArrayList::new));
+    }
+
     private static void checkCount(List<byte[]> words, boolean holds) {
         if (!holds) {
             throw new CommandFailure("wrong number of arguments for '" + command(words) + "'; try help");
@@ -292,17 +391,20 @@ final class CommandRunner {
     }
 
     private static long checkedNumber(String name, byte[] word) {
-        long number = number(word);
+        long number = number(text(word));
         if (number < 0) {
-            String seen = new String(PayloadText.escaped(word), StandardCharsets.UTF_8);
-            throw new CommandFailure(name + " '" + seen + "': plain decimal digits expected");
+            throw notANumber(name, word);
         }
         return number;
     }
 
+    private static CommandFailure notANumber(String name, byte[] word) {
+        String seen = new String(PayloadText.escaped(word), StandardCharsets.UTF_8);
+        return new CommandFailure(name + " '" + seen + "': plain decimal digits expected");
+    }
+
     /** Plain decimal digits as a node takes them, or {@link #NOT_A_NUMBER}. */
-    private static long number(byte[] word) {
-        String digits = new String(word, StandardCharsets.ISO_8859_1);
+    static long number(String digits) {
         boolean plain = digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (!plain || digits.isEmpty() || (digits.length() > 1 && digits.charAt(0) == '0')) {
             return NOT_A_NUMBER;

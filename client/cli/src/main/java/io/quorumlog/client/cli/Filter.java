@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
+import io.quorumlog.client.UncertainException;
 import io.quorumlog.codec.server.Request;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,7 @@ final class Filter {
     private final ErrorLines errors;
     private final BlockingQueue<Step> steps = new ArrayBlockingQueue<>(MOST_AHEAD);
     private volatile boolean ended;
+    private long skippedLines; // those that a named writer has finished in an earlier run
 
     /** What a line asked for. */
     private static final class Step {
@@ -68,6 +70,9 @@ final class Filter {
 
     /** @return whether every command succeeded. */
     boolean run(InputStream in) {
+        if (runner.isNamedWriter() && !resume()) {
+            return false;
+        }
         Thread reader = new Thread(() -> readLines(new LineInput(in)), "quorumlog-input");
         reader.setDaemon(true);
         reader.start();
@@ -81,9 +86,16 @@ final class Filter {
                 }
                 if (step.isEnd()) {
                     printer.flush();
+                    if (runner.isInBatch()) {
+                        errors.line("the input ended without exec, so the batch was not appended");
+                        return false;
+                    }
                     return all;
                 }
                 all &= carryOut(step);
+                if (ended) {
+                    return false;
+                }
                 step.done.complete(null);
             }
         } catch (InterruptedException e) {
@@ -94,20 +106,40 @@ final class Filter {
         }
     }
 
+    private boolean resume() {
+        try {
+            skippedLines = client.lastAppended();
+        } catch (QuorumLogException e) {
+            errors.line(CommandRunner.inWords(e));
+            return false;
+        }
+        if (skippedLines > 0) {
+            errors.line("resuming after line " + skippedLines);
+        }
+        return true;
+    }
+
     private boolean carryOut(Step step) throws InterruptedException {
         try {
             if (step.trouble != null) {
+                runner.abortBatch();
                 throw new CommandRunner.CommandFailure(step.trouble);
             }
             if (step.append != null) {
                 printer.index(index(step.append));
             } else {
+                runner.atLine(step.lineNumber);
                 runner.run(step.words, printer, () -> step.tailMustEnd);
             }
             return true;
         } catch (QuorumLogException | CommandRunner.CommandFailure e) {
             printer.flush();
-            errors.line("line " + step.lineNumber + ": " + CommandRunner.inWords(e));
+            // A named writer stops here, because a later line would make the next run skip this one.
+            ended = runner.isNamedWriter() && e instanceof QuorumLogException;
+            String reason = ended && e instanceof UncertainException
+                    ? e.getMessage() + "; run the same command again to resume"
+                    : CommandRunner.inWords(e);
+            errors.line("line " + step.lineNumber + ": " + reason);
             return false;
         }
     }
@@ -133,7 +165,9 @@ final class Filter {
         Step last = null;
         try {
             for (byte[] line = lines.next(); line != null && !ended; line = lines.next()) {
-                lineNumber++;
+                if (++lineNumber <= skippedLines) {
+                    continue;
+                }
                 List<byte[]> words = runner.isEscaped() ? withBlankPayload(words(line), line) : words(line);
                 if (words.isEmpty() && line != LineInput.TOO_LONG) {
                     continue;
@@ -178,9 +212,15 @@ final class Filter {
         if (line == LineInput.TOO_LONG) {
             return new Step(lineNumber, null, null, "longer than " + LineInput.MAX_LINE_BYTES + " bytes");
         }
-        if (pipelined && words.size() == 2 && CommandRunner.command(words).equals("append")) {
+        if (pipelined
+                && !runner.isInBatch()
+                && words.size() == 2
+                && CommandRunner.command(words).equals("append")) {
             try {
-                return new Step(lineNumber, null, client.appendAsync(runner.payload(words.get(1))), null);
+                byte[] payload = runner.payload(words.get(1));
+                CompletableFuture<Long> append =
+                        runner.isNamedWriter() ? client.appendAsync(lineNumber, payload) : client.appendAsync(payload);
+                return new Step(lineNumber, null, append, null);
             } catch (CommandRunner.CommandFailure e) {
                 return new Step(lineNumber, null, null, e.getMessage());
             } catch (QuorumLogException e) {

@@ -7,20 +7,26 @@ final class HelpText {
             append PAYLOAD           append an entry and print its index once it is committed
             appendif LAST PAYLOAD    append only if the last client entry has index LAST
                                      (0: empty log)
-            read FROM [count N] [block MS] [--raw | --json]
+            multi                    start an atomic batch of the following appends
+            exec                     append the batch, all or nothing, and print its indexes
+            discard                  drop the batch
+            read FROM [count N] [block MS] [fresh] [--raw | --json]
                                      print up to N (default %d) committed entries, starting
                                      at index FROM (0: oldest entry); wait up to MS
-                                     milliseconds for the first one (0: forever)
+                                     milliseconds for the first one (0: forever); FROM may
+                                     also be @MS (epoch time), $ (the end), --since 10m,
+                                     --since 2026-12-24T18:00:00Z, or --last N (entries)
             tail [FROM] [--state FILE] [--skip-trimmed] [--raw | --json]
                                      print entries as they are committed, starting at FROM
-                                     (0: oldest entry); --state saves the position in FILE
+                                     (as for read); --state saves the position in FILE
                                      and resumes from it, overriding FROM; fails if unread
                                      entries were trimmed, unless --skip-trimmed is given
-            last                     print the index of the last client entry, confirmed by
+            last [fresh]             print the index of the last client entry, confirmed by
                                      a majority (0: none)
             status [--json]          print a node's status
             leader                   print the leader's ID and client address
             members [--json]         list the members: ID, peer address, client address, role
+            writers                  list the writers: ID, name, last number, last index
             transfer ID              transfer leadership to member ID
             trim INDEX               delete all entries below INDEX on all members and print
                                      the log's new first index
@@ -32,7 +38,7 @@ final class HelpText {
             ping [TEXT]              check that a node responds
             echo TEXT                have a node send TEXT back
             help
-            quit""".formatted(CommandRunner.DEFAULT_COUNT);
+            quit""".formatted(ReadCommand.DEFAULT_COUNT);
 
     /** What holds for all of them. */
     static final String RULES = """

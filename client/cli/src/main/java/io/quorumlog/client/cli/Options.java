@@ -19,6 +19,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  *
  * @param timeout null if it was not given: then a command may take any time while bytes move.
  * @param access flags that say how to reach a guarded cluster, by their texts.
+ * @param writer the name of the writer that resumes standard input, or null.
  * @param escaped whether payloads to be appended are written as entries are printed.
  * @param wordCount how many of the last arguments are the command; 0 if there is none.
  */
@@ -27,6 +28,7 @@ record Options(
         Duration timeout,
         Map<String, String> access,
         boolean retryUncertain,
+        String writer,
         Format format,
         boolean escaped,
         int wordCount) {
@@ -80,6 +82,7 @@ record Options(
                     parsed.hasMatchedOption("--timeout") ? seconds(parsed.matchedOptionValue("--timeout", "")) : null,
                     access(parsed),
                     parsed.matchedOptionValue("--retry-uncertain", false),
+                    parsed.matchedOptionValue("--writer", (String) null),
                     format(parsed.matchedOptionValue("--raw", false), parsed.matchedOptionValue("--json", false)),
                     parsed.matchedOptionValue("--escaped", false),
                     words.size());
@@ -155,6 +158,12 @@ record Options(
         spec.addOption(OptionSpec.builder("--retry-uncertain")
                 .type(boolean.class)
                 .description("retry an append whose outcome is uncertain; the entry may then be in the log twice")
+                .build());
+        spec.addOption(OptionSpec.builder("--writer")
+                .paramLabel("NAME")
+                .type(String.class)
+                .description("append standard input as this named writer; a later run with the same input skips the"
+                        + " lines that are done")
                 .build());
         spec.addOption(OptionSpec.builder("--raw")
                 .type(boolean.class)

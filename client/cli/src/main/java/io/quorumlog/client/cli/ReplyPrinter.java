@@ -48,6 +48,13 @@ final class ReplyPrinter {
         out.line(text);
     }
 
+    /** A line that only a person needs. */
+    void hint(String text) {
+        if (forPerson) {
+            out.line(text);
+        }
+    }
+
     void index(long index) {
         out.line(forPerson ? "index " + index : Long.toString(index));
     }

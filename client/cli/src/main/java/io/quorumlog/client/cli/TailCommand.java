@@ -6,6 +6,7 @@ import io.quorumlog.client.LogTail;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
 /** Prints entries as they are committed, until it is told to stop or the reader of its output has gone. */
@@ -22,6 +23,7 @@ final class TailCommand {
     private final TailState state; // or null
     private final ErrorLines skips; // or null
     private Entry unsavedEntry; // the last one printed; null: the state has it
+    private Instant since; // the time at which it starts, until an entry is printed; else null
     private long end = Long.MAX_VALUE; // the last index to be printed, once it is told to stop
 
     /** @param skips is told of entries that were trimmed before they were read; null: they end the tail. */
@@ -33,20 +35,20 @@ final class TailCommand {
     }
 
     /** @param stop asked while it runs: whether it shall end with what is committed now. */
-    void run(long from, BooleanSupplier stop) {
+    void run(Start start, BooleanSupplier stop) {
         if (state != null) {
             state.checkCluster(client.status().getOrDefault("cluster_id", ""));
             TornLine.cutOff();
         }
-        long next = from;
+        long next = tail(start, stop);
         while (next != NOWHERE) {
-            next = tail(next, stop);
+            next = tail(Start.at(next), stop);
         }
     }
 
     /** @return where to go on behind a gap. */
-    private long tail(long from, BooleanSupplier stop) {
-        try (LogTail tail = state == null ? client.tail(from) : state.open(client, from)) {
+    private long tail(Start start, BooleanSupplier stop) {
+        try (LogTail tail = open(start)) {
             try {
                 print(tail, stop);
                 return NOWHERE;
@@ -59,6 +61,15 @@ final class TailCommand {
                 flush(tail);
             }
         }
+    }
+
+    private LogTail open(Start start) {
+        LogTail resumed = state == null ? null : state.resume(client);
+        if (resumed != null) {
+            return resumed;
+        }
+        since = start.time();
+        return since == null ? client.tail(start.resolve(client)) : client.tail(since);
     }
 
     private long behindGap(long missed, TrimmedException e) {
@@ -92,12 +103,14 @@ final class TailCommand {
             if (entry != null) {
                 printer.entry(entry);
                 unsavedEntry = entry;
+                since = null;
                 unsaved++;
             } else {
                 OutputWatch.check();
             }
             if (end == Long.MAX_VALUE && stop.getAsBoolean()) {
-                end = client.last();
+                // Before its first entry, a tail from a time has no position that could pass the end.
+                end = since != null && client.readFresh(since, 1).isEmpty() ? 0 : client.last();
             }
         }
     }

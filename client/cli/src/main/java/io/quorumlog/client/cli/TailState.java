@@ -47,9 +47,9 @@ final class TailState {
         }
     }
 
-    /** Opens a tail after the saved position, or at an index if there is none yet. */
-    LogTail open(QuorumLogClient client, long otherwise) {
-        return saved == null ? client.tail(otherwise) : client.tailAfter(saved);
+    /** Opens a tail after the saved position; null if there is none yet. */
+    LogTail resume(QuorumLogClient client) {
+        return saved == null ? null : client.tailAfter(saved);
     }
 
     /** What to do about a log with a different history. */

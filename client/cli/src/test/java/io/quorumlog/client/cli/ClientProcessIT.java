@@ -196,7 +196,7 @@ class ClientProcessIT {
 
         Result result = shell("cd '" + directory + "'; " + complete + "bash try");
 
-        assertEquals(new Result(0, "append appendif\n--escaped\n--raw --json\n", ""), result);
+        assertEquals(new Result(0, "append appendif\n--escaped\n--since --last --raw --json\n", ""), result);
     }
 
     @Test
