@@ -5,9 +5,9 @@ import {load} from './page.js';
 const {missing} = await load('format.js');
 const {Search} = await load('search.js');
 
-test('the page says how many entries are trimmed, and which', () => {
-    assert.equal(missing({first: 5, last: 1204}), '1,200 entries are trimmed: 5 to 1,204.');
-    assert.equal(missing({first: 1005, last: 1005}), '1 entry is trimmed: 1,005.');
+test('the page says which entries are trimmed', () => {
+    assert.equal(missing({first: 5, last: 1204}), 'Entries 5 to 1,204 are trimmed.');
+    assert.equal(missing({first: 1005, last: 1005}), 'Entry 1,005 is trimmed.');
 });
 
 /** @param {object[]} lines */

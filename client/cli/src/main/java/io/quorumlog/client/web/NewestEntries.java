@@ -102,7 +102,7 @@ final class NewestEntries implements Runnable {
         long before = lastSecond.getFirst().last();
         isCounting = before != last;
         List<LogEntry> entries = window.entries();
-        long more = entries.size() < SHOWN ? 0 : Math.max(0, entries.get(0).index() - 1 - before);
+        long more = entries.size() < SHOWN ? 0 : entriesBetween(before, entries);
         if (event != null && window.equals(told) && more == toldMore) {
             return;
         }
@@ -113,6 +113,13 @@ final class NewestEntries implements Runnable {
             json.writeNumberField("more", more);
         });
         cluster.addNews();
+    }
+
+    /** Estimates the entries between an index and the window. Indexes have gaps, about as many as in the window. */
+    static long entriesBetween(long before, List<LogEntry> window) {
+        long first = window.get(0).index();
+        double step = (double) (window.get(window.size() - 1).index() - first) / (window.size() - 1);
+        return Math.max(0, Math.round((first - before) / step) - 1);
     }
 
     private Moment secondMoment() {

@@ -222,7 +222,7 @@ export class Entries {
             drawn.set(entry.index, row);
             rows.push(row.node);
             const before = all[i + 1];
-            if (!addTrimmed(before?.index ?? 0, entry.index) && before && before.index < entry.index - 1 && !this.#search) {
+            if (!addTrimmed(before?.index ?? 0, entry.index) && before && before.term !== entry.term && before.index < entry.index - 1 && !this.#search) {
                 addGap(`${before.index} ${entry.index}`, () => gapRow(entry, before));
             }
         });
@@ -245,7 +245,7 @@ export class Entries {
     /** The words around the list. */
     #tell() {
         const last = this.#shown.at(-1);
-        const newer = last && this.#newest.length ? this.#newest[this.#newest.length - 1].index - last.index : 0;
+        const newer = last ? countAfter(last.index, this.#newest) : 0;
         put($('hold'), this.#isLive ? 'Pause' : newer > 0 ? `Newest (${rounded.format(newer)} more)` : 'Newest');
         put($('entries-title'), this.#isLive ? 'Newest entries' : this.#search || this.#note ? 'Entries found' : 'Entries (paused)');
         const note = this.#search ? found(this.#search) : this.#note;
@@ -258,16 +258,32 @@ export class Entries {
             put($('entries-more'), reached(this.#search));
         } else {
             put($('older'), 'Older');
-            $('older').hidden = !this.#shown.length || this.#shown[0].index < 3 || this.#trimmed.some(t => t.last < this.#shown[0].index);
+            $('older').hidden = !this.#shown.length || this.#shown[0].index < 3 || this.#isLive && this.#newest.length < this.#rows
+                || this.#trimmed.some(t => t.last < this.#shown[0].index);
             put($('entries-more'), this.#isLive && this.#more ? `… ${rounded.format(this.#more)} more per second` : '');
         }
         $('hold').hidden = !this.#shown.length && this.#isLive;
     }
 }
 
+/**
+ * How many entries follow an index. Indexes have gaps, so entries before the newest window are estimated from its density.
+ *
+ * @param {number} index
+ * @param {Entry[]} newest
+ */
+function countAfter(index, newest) {
+    const known = newest.filter(entry => entry.index > index).length;
+    if (known < newest.length || known < 2) {
+        return known;
+    }
+    const step = (newest[known - 1].index - newest[0].index) / (known - 1);
+    return known + Math.max(0, Math.round((newest[0].index - index) / step) - 1);
+}
+
 /** @param {Search} search */
 function found({hits, text, isDone, isRunning, trimmed}) {
-    const rest = trimmed ? ` ${whole.format(trimmed)} older ${trimmed === 1 ? 'entry is' : 'entries are'} trimmed.` : '';
+    const rest = trimmed ? ' Older entries are trimmed.' : '';
     const short = text.length > 60 ? `${text.slice(0, 60)}…` : text;
     if (!hits.length) {
         return isDone ? `No entry contains “${short}”.${rest}` : isRunning ? `Searching for “${short}”.` : `No entry with “${short}” so far.`;

@@ -79,7 +79,7 @@ export class EntryRow {
 export const trimmedRow = trimmed => make('li', {class: 'gap'}, missing(trimmed));
 
 /**
- * What stands between two entries whose indexes leave some out.
+ * The row between two entries of different terms. Gaps within a term are too common to show.
  *
  * @param {Entry} entry
  * @param {Entry} before
@@ -88,7 +88,5 @@ export function gapRow(entry, before) {
     const [first, last] = [before.index + 1, entry.index - 1];
     const which = first === last ? whole.format(first) : `${whole.format(first)} to ${whole.format(last)}`;
     const own = first === last ? 'an internal entry' : 'internal entries';
-    return make('li', {class: 'gap'}, entry.term === before.term
-        ? `${which} ${first === last ? 'is an internal entry' : 'are internal entries'}.`
-        : `Term ${entry.term} begins. ${which} ${first === last ? 'is' : 'are'} ${own}.`);
+    return make('li', {class: 'gap'}, `Term ${entry.term} begins. ${which} ${first === last ? 'is' : 'are'} ${own}.`);
 }

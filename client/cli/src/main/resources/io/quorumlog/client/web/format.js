@@ -35,9 +35,9 @@ export function clock(millis, withMs = false) {
 }
 
 /**
- * How many entries are missing, and which.
+ * Which entries are missing. Indexes have gaps, so their number is unknown.
  *
  * @param {Stretch} trimmed
  */
-export const missing = ({first, last}) => first === last ? `1 entry is trimmed: ${whole.format(first)}.`
-    : `${whole.format(last - first + 1)} entries are trimmed: ${whole.format(first)} to ${whole.format(last)}.`;
+export const missing = ({first, last}) => first === last ? `Entry ${whole.format(first)} is trimmed.`
+    : `Entries ${whole.format(first)} to ${whole.format(last)} are trimmed.`;
