@@ -38,7 +38,8 @@ final class DefectTable {
         final Map<String, Integer> rules = new TreeMap<>();
         long caught = 0;
         long first = 0;
-        for (long seed = from; seed < from + seeds; seed++) {
+        final long start = from + (WriterPlan.hasWriters(from) ? 0 : planted.seedOffset());
+        for (long seed = start; seed < start + seeds; seed++) {
             final String rule = run.apply(seed);
             if (rule != null) {
                 rules.merge(rule, 1, Integer::sum);

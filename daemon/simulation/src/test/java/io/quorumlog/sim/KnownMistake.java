@@ -32,6 +32,11 @@ interface KnownMistake {
         return 1;
     }
 
+    /** What a search adds to its seeds, so that it runs those with writers if the mistake needs them. */
+    default long seedOffset() {
+        return WriterPlan.hasWriters(firstSeed()) ? WriterPlan.BLOCK : 0;
+    }
+
     /** As it is named among the others. */
     String name();
 

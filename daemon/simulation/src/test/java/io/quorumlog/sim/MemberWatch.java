@@ -4,7 +4,9 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.CommittedLog;
+import io.quorumlog.table.ReplicatedTable;
 
 /** Looks at one member: tells the invariants what it writes, is and commits, and counts what comes of it. */
 final class MemberWatch {
@@ -60,6 +62,8 @@ final class MemberWatch {
             case RecordKind.CLUSTER -> "writes cluster identity";
             case RecordKind.LEVEL -> "writes level";
             case RecordKind.TRIM -> "writes trim";
+            case RecordKind.TABLE -> "writes table entry";
+            case RecordKind.CHECKPOINT -> "writes checkpoint";
             case RecordKind.FILE_STATE -> "writes file state";
             case RecordKind.HARD_STATE -> "writes hard state, commit@term";
             case RecordKind.FILE_HEADER -> "writes file header";
@@ -91,6 +95,22 @@ final class MemberWatch {
     /** What its log says of itself. */
     void onLog(final ReplicaLog log) {
         simulation.invariants().onState(member, log.firstIndex(), log.baseIndex(), log.level());
+    }
+
+    /** Its table after a step. */
+    void onTable(final ReplicatedTable table) {
+        if (table.isReady()) {
+            simulation.invariants().onTable(member, table.rows());
+        } else if (table.isLoading() && table.rows().bytes() > 0) {
+            simulation.reached(Outcome.TABLE_LOADED_IN_SLICES);
+        }
+    }
+
+    /** It leads, and has no whole checkpoint. */
+    void onTableLost() {
+        if (!hasLostEntries) {
+            throw new BrokenInvariant("TableIsKept", "member " + member + " leads without a whole checkpoint");
+        }
     }
 
     /** Its role, new or not. */

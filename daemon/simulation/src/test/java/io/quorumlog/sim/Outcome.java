@@ -81,5 +81,24 @@ enum Outcome {
     /** A member measured that another one is too far away for its election timeout. */
     FAR_MEMBER_NAMED,
     /** A minority stayed broken, and a majority served. */
-    SERVED_WITHOUT_MINORITY
+    SERVED_WITHOUT_MINORITY,
+    APPENDED_ONCE,
+    BATCH_APPENDED,
+    BATCH_APPENDED_ONCE,
+    /** A writer sent a request again that had been answered. */
+    OLD_NUMBER_REPEATED,
+    /** OUTCOME answered 0. */
+    NUMBER_GIVEN_UP,
+    NUMBER_SKIPPED,
+    /** The record of what became of a number was deleted. */
+    NUMBER_TRIMMED,
+    /** A named writer continued after its predecessor's last number. */
+    WRITER_RESUMED,
+    WRITER_REPLACED,
+    WRITER_EVICTED,
+    /** The limit on named writers was reached. */
+    NAME_REFUSED,
+    /** A member took more than one iteration to load its table. */
+    TABLE_LOADED_IN_SLICES,
+    FRESH_READ_ON_FOLLOWER
 }

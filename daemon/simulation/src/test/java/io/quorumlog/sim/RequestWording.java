@@ -3,6 +3,7 @@ package io.quorumlog.sim;
 import io.quorumlog.sim.invariant.ClientRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 
 /** How a client says what it asks: in arrays or in lines, in upper or lower case. */
 final class RequestWording {
@@ -38,6 +39,13 @@ final class RequestWording {
             return command("READ", ascii(from), ascii("BLOCK"), ascii("" + random.between(1, 500)));
         }
         return command("READ", ascii(from), ascii("COUNT"), ascii("" + request.count()));
+    }
+
+    /** A command of words that are separated by spaces, followed by the payload unless that is null. */
+    static byte[] words(final String text, final byte[] payload) {
+        final String[] words = text.split(" ");
+        final Stream<byte[]> arguments = Stream.of(words).skip(1).map(RequestWording::ascii);
+        return command(words[0], Stream.concat(arguments, Stream.ofNullable(payload)).toArray(byte[][]::new));
     }
 
     private static byte[] command(final String name, final byte[]... arguments) {

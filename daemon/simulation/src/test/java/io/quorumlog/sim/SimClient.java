@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * A client: keeps up to a pipeline's length of requests in flight, follows NOTLEADER, waits out NOLEADER, gives up on
  * silence, goes away at times, and never repeats an append. Whatever it is told goes to the invariants.
  */
-final class SimClient {
+final class SimClient implements SimConnection.Client {
     private static final long RETRY_NS = 20_000_000;
     private static final int PATIENCE_TIMEOUTS = 8;
     private static final int ENTRY_VALUES = 4;
@@ -136,8 +136,8 @@ final class SimClient {
         }
     }
 
-    /** The connection is gone. */
-    void onClosed(final SimConnection which) {
+    @Override
+    public void onClosed(final SimConnection which) {
         if (which != connection) {
             return;
         }
@@ -278,8 +278,8 @@ final class SimClient {
 
     // Replies.
 
-    /** Bytes of replies have come. */
-    void onBytes(final SimConnection which, final byte[] bytes) {
+    @Override
+    public void onBytes(final SimConnection which, final byte[] bytes) {
         int offset = 0;
         while (which == connection && parser.parse(bytes, offset, bytes.length)) {
             offset += parser.consumed();

@@ -18,8 +18,17 @@ final class SimConnection implements ReplyOutput {
     /** Rooms that are queued when no request is answered any more. */
     private static final int OVERFULL_ROOMS = 4;
 
+    /** The client's end. */
+    interface Client {
+        /** Bytes of replies have come. */
+        void onBytes(SimConnection which, byte[] bytes);
+
+        /** The connection is gone. */
+        void onClosed(SimConnection which);
+    }
+
     private final Simulation simulation;
-    private final SimClient client;
+    private final Client client;
     private final SimNode node;
     private final SimRandom random;
     private final boolean slowReader;
@@ -40,7 +49,7 @@ final class SimConnection implements ReplyOutput {
     /** The session wanted to write more than there was room for. */
     private boolean ranOutOfRoom;
 
-    SimConnection(final Simulation simulation, final SimClient client, final SimNode node, final SimRandom random) {
+    SimConnection(final Simulation simulation, final Client client, final SimNode node, final SimRandom random) {
         this.simulation = simulation;
         this.client = client;
         this.node = node;

@@ -168,6 +168,7 @@ final class SimDisk extends ForwardingRecordStream {
         flushes++;
         flushing = false;
         room.onHangEnded();
+        room.onCrash();
         pagesLost = false;
         stream.crash(fate());
         undoDeletions();
@@ -341,7 +342,8 @@ final class SimDisk extends ForwardingRecordStream {
             final int payloadOffset,
             final int payloadLength) {
         simulation.node(member).onEffect();
-        room.take(header.getByte(headerOffset + LogRecord.KIND_OFFSET), headerLength + payloadLength);
+        final boolean hasMore = LogRecord.hasMore(header, headerOffset);
+        room.take(header.getByte(headerOffset + LogRecord.KIND_OFFSET), hasMore, headerLength + payloadLength);
         final long position = stream.append(header, headerOffset, headerLength, payload, payloadOffset, payloadLength);
         stream.wrap(position, whole);
         record.wrap(whole, 0, whole.capacity());

@@ -23,6 +23,7 @@ import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.status.PendingText;
+import io.quorumlog.table.TableLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -730,6 +731,7 @@ final class SimNode implements ReplicaEnvironment {
         }
         observe();
         watch.onLog(log);
+        watch.onTable(replica.table());
         refuseOldMembers();
         checkThatTransfersEnd();
         checkThatGatheringEnds();
@@ -813,6 +815,16 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
+    public TableLimits tableLimits() {
+        return simulation.writerPlan().limits();
+    }
+
+    @Override
+    public void onTableLost() {
+        watch.onTableLost();
+    }
+
+    @Override
     public KnownPeers knownPeers() {
         return knownPeers;
     }
@@ -861,6 +873,14 @@ final class SimNode implements ReplicaEnvironment {
 
     int id() {
         return id;
+    }
+
+    boolean runsFirstRelease() {
+        return program == Level.FIRST;
+    }
+
+    boolean isTableReady() {
+        return replica.table().isReady();
     }
 
     RoleKind role() {

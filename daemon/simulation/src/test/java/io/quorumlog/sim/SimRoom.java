@@ -30,6 +30,8 @@ final class SimRoom implements DiskSpace {
     private boolean unreserved;
     /** Room was found for the next entry. */
     private boolean promised;
+    /** The room for an atomic batch is found once, before its first entry. */
+    private boolean isInBatch;
 
     SimRoom(final Simulation simulation, final int member, final SimRandom random) {
         this.simulation = simulation;
@@ -97,6 +99,10 @@ final class SimRoom implements DiskSpace {
         unreserved = random.percent(simulation.plan().unreservedPercent) && simulation.happens(Fault.UNRESERVED_ROOM);
     }
 
+    void onCrash() {
+        isInBatch = false;
+    }
+
     void onHangEnded() {
         unreserved = false;
     }
@@ -112,12 +118,13 @@ final class SimRoom implements DiskSpace {
      *
      * @throws StorageException if there is no room for what can't wait: that ends the process
      */
-    void take(final byte kind, final int length) {
+    void take(final byte kind, final boolean hasMore, final int length) {
         if (RecordKind.isEntry(kind)) {
-            if (!promised && !isOfNewLeader(kind)) {
+            if (!promised && !isInBatch && !isOfNewLeader(kind)) {
                 throw new BrokenInvariant("RoomIsReserved", "member " + member + " writes where nothing is reserved");
             }
             promised = false;
+            isInBatch = hasMore;
         }
         if (leftBytes < length) {
             checkNotFull();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class Simulate implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final long SEEDS = 10_000;
+    private static final long SEEDS = 2 * WriterPlan.BLOCK;
     /** As many as the rarest defect takes. */
     static final long SEEDS_A_DEFECT = 1_000;
 

@@ -5,7 +5,9 @@ import io.quorumlog.replica.TraceOutput;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.Invariants;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * One run: a cluster, its clients and its faults, from one seed.
@@ -53,6 +55,9 @@ final class Simulation {
     private final Faults faults;
     private final SimNode[] nodes;
     private final SimClient[] clients;
+    private final WriterPlan writerPlan;
+    private final List<SimWriter> writers = new ArrayList<>();
+    private final List<SimFreshReader> freshReaders = new ArrayList<>();
     private boolean healed;
     private long step;
     private long lastStep = Long.MAX_VALUE;
@@ -84,6 +89,14 @@ final class Simulation {
         for (int i = 0; i < clients.length; i++) {
             clients[i] = new SimClient(this, i + 1, random.split());
         }
+        writerPlan = WriterPlan.hasWriters(seed) ? WriterPlan.draw(random.split()) : WriterPlan.NONE;
+        int id = clients.length;
+        while (writers.size() < writerPlan.writers()) {
+            writers.add(new SimWriter(this, ++id, random.split()));
+        }
+        while (freshReaders.size() < writerPlan.freshReaders()) {
+            freshReaders.add(new SimFreshReader(this, ++id, random.split()));
+        }
     }
 
     /**
@@ -99,6 +112,8 @@ final class Simulation {
             for (final SimClient client : clients) {
                 client.start();
             }
+            writers.forEach(writer -> queue.at(0, writer::step));
+            freshReaders.forEach(reader -> queue.at(0, reader::step));
             faults.start();
             runUntil(plan.durationNs);
             healed = true;
@@ -318,6 +333,19 @@ final class Simulation {
                 return client.waitsFor();
             }
         }
+        for (final SimWriter writer : writers) {
+            if (!writer.isAnswered()) {
+                return writer.waitsFor();
+            }
+        }
+        if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
+            return "a fresh read is not answered";
+        }
+        for (final SimNode node : nodes) {
+            if (!node.isTableReady()) {
+                return "the table of member " + node.id() + " is not ready";
+            }
+        }
         return invariants.difference();
     }
 
@@ -360,6 +388,10 @@ final class Simulation {
 
     FaultPlan plan() {
         return plan;
+    }
+
+    WriterPlan writerPlan() {
+        return writerPlan;
     }
 
     Defect defect() {

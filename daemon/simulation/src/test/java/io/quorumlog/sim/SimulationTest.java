@@ -11,12 +11,15 @@ import org.junit.jupiter.api.Test;
 /** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
 class SimulationTest {
     private static final long DEFAULT_SEEDS = 1_000;
+    private static final long WRITER_SEEDS = 300;
     private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
     @Test
     void allInvariantsHoldWhateverHappens() {
-        assertEquals(List.of(), run(1, DEFAULT_SEEDS).missing(), "never happened");
+        final Tally tally = run(1, DEFAULT_SEEDS);
+        tally.add(run(WriterPlan.BLOCK + 1, WriterPlan.BLOCK + WRITER_SEEDS));
+        assertEquals(List.of(), tally.missing(), "never happened");
     }
 
     @Test
@@ -40,6 +43,8 @@ class SimulationTest {
     void sameSeedGivesTheSameTrace() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(traceHash(seed), traceHash(seed), "seed " + seed);
+            final long withWriters = WriterPlan.BLOCK + seed;
+            assertEquals(traceHash(withWriters), traceHash(withWriters), "seed " + withWriters);
         }
         assertNotEquals(traceHash(1), traceHash(2));
     }

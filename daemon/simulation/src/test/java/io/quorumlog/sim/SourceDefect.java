@@ -315,7 +315,152 @@ enum SourceDefect implements KnownMistake {
             Set.of("ReadsAreStable", "CommitNeedsMajority", "StateMachineSafety", "LogMatching", Frames.OWN_CHECK),
             "log/EntryIndex.java",
             "&& view.getLong(LogRecord.TERM_OFFSET, LITTLE_ENDIAN) == terms.termAt(index);",
-            ";");
+            ";"),
+    RESTART_WITH_AN_EMPTY_TABLE(
+            "44",
+            "a member starts with an empty table instead of loading it",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/ReplicatedTable.java",
+            "isComplete = log.checkpointStart() == 0;",
+            "isComplete = true;"),
+    FOLLOWER_THAT_KEEPS_NO_TABLE(
+            "44",
+            "a follower does not apply table entries, and leads with what it had",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/ReplicatedTable.java",
+            "if (stage == Stage.CURRENT) {",
+            "if (false) {"),
+    TABLE_THAT_OUTLIVES_A_SUPERSEDED_ENTRY(
+            "44",
+            "the table keeps the changes of an entry that was replaced",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/ReplicatedTable.java",
+            "index <= lastAppliedIndex || stage == Stage.LOADING",
+            "stage == Stage.LOADING"),
+    CHECKPOINT_THAT_SKIPS_A_ROW(
+            "45",
+            "a checkpoint leaves out the row after each slice",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("TableIsReplay"),
+            "table/Checkpointer.java",
+            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {",
+            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) "
+                    + "{"),
+    DELETION_THAT_PASSES_THE_CHECKPOINT(
+            "45",
+            "trimmed files are deleted although the last checkpoint starts in them",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("TableIsKept", "Liveness"),
+            "log/LogState.java",
+            "return start == 0",
+            "return true"),
+    SKIPPED_THAT_IS_TOLD_BEFORE_IT_IS_COMMITTED(
+            "46",
+            "SKIPPED, EXPIRED and other replies from the table are sent before the entries that they rest "
+                    + "on are committed",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("ToldTruth", "OnceIsOnce"),
+            "command/writer/DeferredReply.java",
+            "log.confirmedRead() >= slot.number() && log.commitIndex() >= lastIndex",
+            "true"),
+    OUTCOME_THAT_IS_TOLD_BEFORE_IT_IS_COMMITTED(
+            "46",
+            "OUTCOME answers 0 before the entry that gives up the number is committed",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("ToldTruth"),
+            "command/writer/WriterCommands.java",
+            "DeferredReply.write(replies -> replies.integer(0), context)",
+            "((java.util.function.Supplier<Outcome>) () -> { context.replies().integer(0); return "
+                    + "Outcome.TAKEN; }).get()"),
+    REPEAT_THAT_IS_ANSWERED_BEFORE_IT_IS_COMMITTED(
+            "46",
+            "a repeat gets the index of a first attempt that is not committed",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("ToldTruth"),
+            "command/writer/IndexReply.java",
+            "context.log().commitIndex() >= slot.number()",
+            "true"),
+    FORGOTTEN_WRITER_THAT_IS_ACCEPTED(
+            "47",
+            "the append of an unknown writer is stored like a plain one",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("OnceIsOnce", "ToldTruth"),
+            "command/writer/AppendOnceCommands.java",
+            "final Outcome refusal =",
+            "if (context.log().isLeader() && context.log().writers().isReady() && "
+                    + "context.log().writers().registry().holderOf(writer) == null && condition == "
+                    + "Transaction.UNCONDITIONAL && context.log().proposer().reserve(1, request.argumentLength(3), "
+                    + "0)) { return "
+                    + "IndexReply.APPENDED.queue(context.log().proposer().appendInBatch(request.buffer(), "
+                    + "request.argumentOffset(3), request.argumentLength(3), true), 0, writer, seq, context); } "
+                    + "final Outcome refusal ="),
+    REPLACED_WRITER_THAT_IS_ACCEPTED(
+            "47",
+            "a writer whose name was taken over can still append",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("OnceIsOnce", "ToldTruth", "WriterKeepsOrder"),
+            "writer/Writers.java",
+            "== writer;",
+            ">= writer;"),
+    BURST_THAT_CONTINUES_AFTER_A_REFUSAL(
+            "48",
+            "a node that is elected between two requests of a burst appends the second one",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("WriterKeepsOrder"),
+            "command/writer/WriterChecks.java",
+            "if (earlier == 0) {",
+            "if (true) {"),
+    FRAME_THAT_SPLITS_A_BATCH(
+            "49",
+            "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach "
+                    + "it",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("BatchIsWhole"),
+            "log/LogReader.java",
+            "(copied < maxBytes || isInBatch)",
+            "copied < Math.min(maxBytes, 4096)"),
+    RECOVERY_THAT_KEEPS_HALF_A_BATCH(
+            "49",
+            "recovery keeps the first entries of a batch whose end was lost",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("BatchIsWhole"),
+            "log/recovery/Recovery.java",
+            "return withoutTornBatch();",
+            ""),
+    FRESH_READ_WITHOUT_CONFIRMATION(
+            "50",
+            "a leader tells its commit index for a fresh read without confirming that it still leads",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
+            "replica/FreshReads.java",
+            "confirmed >= request.round",
+            "request.index != 0"),
+    FRESH_READ_THAT_DOES_NOT_WAIT_FOR_THE_COMMIT(
+            "50",
+            "a member serves a fresh read before it has reached the leader's commit index",
+            WriterPlan.BLOCK + 1,
+            100,
+            Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
+            "replica/FreshReads.java",
+            "raft.commitIndex() >= answeredIndex",
+            "true");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -25,6 +25,9 @@ public final class ClientRequest {
     private long nextIndex;
     private long seenIndex;
     private boolean written;
+    private long writer;
+    private long seq;
+    private boolean isContinued;
 
     /**
      * @param number of this request among all; the first bytes of its payload repeat it
@@ -97,6 +100,30 @@ public final class ClientRequest {
 
     void nextIndex(final long index) {
         nextIndex = index;
+    }
+
+    /** It is a writer's append. */
+    public void numbered(final long newWriter, final long newSeq) {
+        writer = newWriter;
+        seq = newSeq;
+    }
+
+    long writer() {
+        return writer;
+    }
+
+    /** Its sequence number; 0 if it has no writer. */
+    public long seq() {
+        return seq;
+    }
+
+    /** Sets whether the request with the next number belongs to the same MULTI batch. */
+    public void continued(final boolean continued) {
+        isContinued = continued;
+    }
+
+    boolean isContinued() {
+        return isContinued;
     }
 
     /** Whether some member has written its entry. */

@@ -1,11 +1,13 @@
 package io.quorumlog.sim.invariant;
 
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.table.RowMap;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
@@ -26,6 +28,8 @@ public final class Invariants {
     private static final int HARD_STATE_SHIFT = 1;
 
     private final CommittedLog committed = new CommittedLog();
+    private final TableIsReplay tables = new TableIsReplay();
+    private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final ObservedMember[] members;
     private final SimulationInvariant[] rules;
 
@@ -57,6 +61,9 @@ public final class Invariants {
             new ReadsAreStable(committed),
             new ReadsSeeWhatWasTold(committed),
             new HistoryIsLinearizable(committed),
+            new BatchIsWhole(),
+            tables,
+            writers,
         };
     }
 
@@ -138,6 +145,7 @@ public final class Invariants {
                 record.term(),
                 record.timestampMs(),
                 record.kind(),
+                record.hasMore(),
                 record.buffer().getInt(LogRecord.CRC_OFFSET, ByteOrder.LITTLE_ENDIAN),
                 payload,
                 seq);
@@ -186,7 +194,15 @@ public final class Invariants {
         }
     }
 
+    /** The rows of a member whose table is ready, after a step. */
+    public void onTable(final int id, final RowMap rows) {
+        tables.check(member(id), rows);
+    }
+
     public void onSend(final int id, final int to, final PeerMessage message) {
+        if (message instanceof ReadIndexMessage) {
+            return; // It has no term, and promises nothing about the sender's disk.
+        }
         final ObservedMember member = member(id);
         for (final SimulationInvariant rule : rules) {
             rule.onSend(member, to, message);
@@ -276,6 +292,23 @@ public final class Invariants {
         for (final SimulationInvariant rule : rules) {
             rule.onEntryRead(request, entry);
         }
+    }
+
+    /** A reply says that an append is not in the log and never will be. */
+    public void onRefused(final ClientRequest request, final Reply reply) {
+        for (final SimulationInvariant rule : rules) {
+            rule.onRefused(request, reply);
+        }
+    }
+
+    /** A writer is told EXPIRED. */
+    public void onExpired(final long writer) {
+        writers.onExpired(writer);
+    }
+
+    /** A writer is told TRIMMED for a number. */
+    public void onFateTrimmed(final ClientRequest request) {
+        writers.onFateTrimmed(request);
     }
 
     // The end.

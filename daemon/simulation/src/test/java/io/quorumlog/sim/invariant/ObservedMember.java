@@ -119,6 +119,10 @@ public final class ObservedMember {
         return entries.get((int) (index - baseIndex) - 1);
     }
 
+    boolean endsWithinBatch() {
+        return !entries.isEmpty() && entry(lastIndex()).hasMore();
+    }
+
     /** Whether it holds a committed entry, or held it before that was trimmed. */
     boolean holds(final ObservedEntry committed) {
         final long index = committed.index();

@@ -52,6 +52,9 @@ abstract class SimulationInvariant {
     /** A client is told that the entry that comes next is gone, as are all before {@code firstIndex}. */
     void onTrimmed(final ClientRequest request, final long firstIndex) {}
 
+    /** A reply says that an append is not in the log and never will be. */
+    void onRefused(final ClientRequest request, final Reply reply) {}
+
     /** The run is over: nothing is under way, and all logs are the same. */
     void atEnd() {}
 

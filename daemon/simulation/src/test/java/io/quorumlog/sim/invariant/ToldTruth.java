@@ -83,14 +83,18 @@ final class ToldTruth extends SimulationInvariant {
         if (failure.code().equals("UNCERTAIN")) {
             return;
         }
-        if (indexes.containsKey(request.number())) {
-            throw broken(request + " was told " + failure.text() + ", but is in the log at "
-                    + indexes.get(request.number()));
-        }
-        refused.put(request.number(), 1);
+        onRefused(request, failure);
         if (failure.code().equals("CONFLICT")) {
             checkConflict(request, failure);
         }
+    }
+
+    @Override
+    void onRefused(final ClientRequest request, final Reply reply) {
+        if (indexes.containsKey(request.number())) {
+            throw broken(request + " was told " + reply + ", but is in the log at " + indexes.get(request.number()));
+        }
+        refused.put(request.number(), 1);
     }
 
     private void checkConflict(final ClientRequest request, final Reply.Failure failure) {

@@ -1,0 +1,74 @@
+package io.quorumlog.sim;
+
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.sim.invariant.ClientRequest;
+
+/** Sends LAST FRESH and READ FRESH to any member. They must show all that any member had committed when they were sent. */
+final class SimFreshReader {
+    private static final int PIPELINE = 4;
+
+    private final Simulation simulation;
+    private final SimRandom random;
+    private final SimCaller caller;
+    private SimNode node;
+
+    SimFreshReader(final Simulation simulation, final int id, final SimRandom random) {
+        this.simulation = simulation;
+        this.random = random;
+        caller = new SimCaller(simulation, id, random);
+    }
+
+    /** Takes a step, and schedules the next one. */
+    void step() {
+        if (simulation.isHealed()) {
+            return;
+        }
+        simulation.queue().after(random.waitNs(simulation.plan().requestMeanNs), this::step);
+        if (caller.isIdle() && random.percent(10)) {
+            caller.hangUp();
+        }
+        if (!caller.checkConnection()) {
+            node = simulation.node(caller.anyMember());
+            // The first release does not know FRESH, but the code that stands in for it does.
+            if (node.runsFirstRelease() || !caller.connectTo(node.id())) {
+                return;
+            }
+        }
+        if (caller.inFlight() < PIPELINE) {
+            read();
+        }
+    }
+
+    boolean isAnswered() {
+        return caller.isIdle();
+    }
+
+    private void read() {
+        final long committed = simulation.invariants().committed().lastClientIndex();
+        final boolean isLast = random.percent(50);
+        final long from = Math.max(0, committed - random.below(5));
+        final ClientRequest request = new ClientRequest(
+                isLast ? ClientRequest.Kind.LAST : ClientRequest.Kind.READ,
+                simulation.nextRequestNumber(),
+                from,
+                null,
+                committed,
+                RequestWording.USUAL_COUNT);
+        request.seenIndex(committed);
+        simulation.invariants().onRequest(request);
+        final String words = isLast ? "LAST FRESH" : "READ " + from + " FRESH";
+        caller.send(request + " FRESH", RequestWording.words(words, null), reply -> onReply(request, reply));
+    }
+
+    private void onReply(final ClientRequest request, final Reply reply) {
+        simulation.invariants().onReply(request, reply);
+        if (reply instanceof Reply.Failure failure) {
+            if (!failure.code().equals("TRIMMED") && !caller.redirect(failure)) {
+                throw new AssertionError(request + " is told " + failure.text());
+            }
+        } else if (node.isUp() && node.role() == RoleKind.FOLLOWER) {
+            simulation.reached(Outcome.FRESH_READ_ON_FOLLOWER);
+        }
+    }
+}

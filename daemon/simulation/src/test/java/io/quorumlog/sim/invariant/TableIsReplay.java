@@ -1,0 +1,92 @@
+package io.quorumlog.sim.invariant;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A ready table has exactly the rows that result from a plain replay of the member's log from index 1, trimmed entries
+ * included. By {@link LogMatching}, an entry's index and term identify that history.
+ */
+final class TableIsReplay extends SimulationInvariant {
+    private static final SortedMap<byte[], byte[]> EMPTY = new TreeMap<>(Arrays::compareUnsigned);
+
+    private record Position(long index, long term) {}
+
+    /** The rows after each entry that was ever written; missing if the table was unused. */
+    private final Map<Position, SortedMap<byte[], byte[]>> replays = new HashMap<>();
+
+    private final UnsafeBuffer noKey = new UnsafeBuffer(new byte[1]);
+    private final Row row = new Row();
+
+    SortedMap<byte[], byte[]> rowsAfter(final long index, final long term) {
+        return replays.getOrDefault(new Position(index, term), EMPTY);
+    }
+
+    @Override
+    void onEntry(final ObservedMember member, final ObservedEntry entry) {
+        final SortedMap<byte[], byte[]> before = rowsAfter(entry.index() - 1, member.termAt(entry.index() - 1));
+        if (before != EMPTY || entry.kind() == RecordKind.TABLE) {
+            replays.computeIfAbsent(new Position(entry.index(), entry.term()), unused -> apply(before, entry));
+        }
+    }
+
+    private static SortedMap<byte[], byte[]> apply(final SortedMap<byte[], byte[]> before, final ObservedEntry entry) {
+        final ByteBuffer payload = ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN);
+        if (entry.kind() != RecordKind.TABLE) {
+            return entry.kind() == RecordKind.CHECKPOINT && payload.getLong() == entry.index() ? EMPTY : before;
+        }
+        final SortedMap<byte[], byte[]> rows = new TreeMap<>(before);
+        payload.position(TableEntry.EFFECTS_OFFSET);
+        while (payload.hasRemaining()) {
+            final byte operation = payload.get();
+            final byte[] key = new byte[payload.getShort()];
+            final byte[] value = new byte[payload.getShort()];
+            payload.get(key).get(value);
+            switch (operation) {
+                case TableEntry.PUT -> rows.put(key, value);
+                case TableEntry.DELETE -> rows.remove(key);
+                default ->
+                    rows.computeIfPresent(
+                            key,
+                            (unused, old) -> ByteBuffer.wrap(old.clone()).put(value).array());
+            }
+        }
+        return rows;
+    }
+
+    void check(final ObservedMember member, final RowMap rows) {
+        if (member.endsWithinBatch()) {
+            return; // A leader's changes are not in its log before the batch ends.
+        }
+        boolean hasRow = rows.findAfter(noKey, 0, 0, row);
+        for (final Map.Entry<byte[], byte[]> expected :
+                rowsAfter(member.lastIndex(), member.lastTerm()).entrySet()) {
+            if (!hasRow
+                    || !holds(row.keyOffset(), row.keyLength(), expected.getKey())
+                    || !holds(row.valueOffset(), row.valueLength(), expected.getValue())) {
+                throw broken(member + " lacks or has changed the row " + Arrays.toString(expected.getKey()));
+            }
+            hasRow = rows.next(row);
+        }
+        if (hasRow) {
+            throw broken(member + " has a row that its log does not have");
+        }
+    }
+
+    private boolean holds(final int offset, final int length, final byte[] expected) {
+        final byte[] bytes = new byte[length];
+        row.buffer().getBytes(offset, bytes);
+        return Arrays.equals(bytes, expected);
+    }
+}
