@@ -45,7 +45,8 @@ final class RequestWording {
     static byte[] words(final String text, final byte[] payload) {
         final String[] words = text.split(" ");
         final Stream<byte[]> arguments = Stream.of(words).skip(1).map(RequestWording::ascii);
-        return command(words[0], Stream.concat(arguments, Stream.ofNullable(payload)).toArray(byte[][]::new));
+        return command(
+                words[0], Stream.concat(arguments, Stream.ofNullable(payload)).toArray(byte[][]::new));
     }
 
     private static byte[] command(final String name, final byte[]... arguments) {

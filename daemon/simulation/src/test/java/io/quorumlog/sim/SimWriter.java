@@ -47,7 +47,9 @@ final class SimWriter {
         if (isHealed && isAnswered()) {
             return;
         }
-        simulation.queue().after(random.waitNs(isHealed ? HEALED_STEP_NS : simulation.plan().requestMeanNs), this::step);
+        simulation
+                .queue()
+                .after(random.waitNs(isHealed ? HEALED_STEP_NS : simulation.plan().requestMeanNs), this::step);
         if (!caller.checkConnection()) {
             mustRepeat = true;
             if (!caller.connectToLeader()) {
@@ -165,7 +167,8 @@ final class SimWriter {
         // OUTCOME gives up all lower numbers too, so only the first request may be asked about.
         if (appends == unsettled.get(0) && random.percent(25)) {
             appends.allowSkipping();
-            final String words = "OUTCOME " + writer + " " + appends.lastNumbered().seq();
+            final String words =
+                    "OUTCOME " + writer + " " + appends.lastNumbered().seq();
             caller.send(words, RequestWording.words(words, null), reply -> onOutcome(appends, reply));
         } else {
             append(appends);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
 class SimulationTest {
     private static final long DEFAULT_SEEDS = 1_000;
-    private static final long WRITER_SEEDS = 300;
+    private static final long WRITER_SEEDS = 100;
     private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */

@@ -351,8 +351,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("TableIsReplay"),
             "table/Checkpointer.java",
             "if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {",
-            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) "
-                    + "{"),
+            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) " + "{"),
     DELETION_THAT_PASSES_THE_CHECKPOINT(
             "45",
             "trimmed files are deleted although the last checkpoint starts in them",
@@ -426,8 +425,7 @@ enum SourceDefect implements KnownMistake {
             "if (true) {"),
     FRAME_THAT_SPLITS_A_BATCH(
             "49",
-            "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach "
-                    + "it",
+            "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach " + "it",
             WriterPlan.BLOCK + 1,
             100,
             Set.of("BatchIsWhole"),

@@ -59,7 +59,8 @@ final class TableIsReplay extends SimulationInvariant {
                 default ->
                     rows.computeIfPresent(
                             key,
-                            (unused, old) -> ByteBuffer.wrap(old.clone()).put(value).array());
+                            (unused, old) ->
+                                    ByteBuffer.wrap(old.clone()).put(value).array());
             }
         }
         return rows;
