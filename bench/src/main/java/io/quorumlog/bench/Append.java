@@ -9,11 +9,17 @@ import java.util.Random;
  * What a load sends for one entry.
  *
  * @param replyLines lines that the server answers with
+ * @param isOnce whether each connection registers a writer and sends APPENDONCE; then the request is only a payload
  */
-record Append(byte[] request, int replyLines) {
+record Append(byte[] request, int replyLines, boolean isOnce) {
     /** An APPEND. */
     static Append of(final int payloadBytes) {
         return of(payloadBytes, 1, "APPEND");
+    }
+
+    /** An APPENDONCE. */
+    static Append once(final int payloadBytes) {
+        return new Append(new byte[payloadBytes], 1, true);
     }
 
     /** A command whose last argument is the payload. */
@@ -24,12 +30,12 @@ record Append(byte[] request, int replyLines) {
         }
         arguments[words.length] = new byte[payloadBytes];
         new Random(payloadBytes).nextBytes(arguments[words.length]);
-        return new Append(Requests.of(arguments), replyLines);
+        return new Append(Requests.of(arguments), replyLines, false);
     }
 
     /** This command and another one, which count as one append. */
     Append and(final Append next) {
-        return new Append(Requests.joined(request, next.request), replyLines + next.replyLines);
+        return new Append(Requests.joined(request, next.request), replyLines + next.replyLines, false);
     }
 
     /** So many requests, one after another. */

@@ -40,6 +40,7 @@ final class AppendPipe implements AutoCloseable {
     private final int requestBytes;
     private final ByteBuffer requests; // whole ones, one after another
     private final ByteBuffer replies;
+    private final WriterNumbers numbers; // null: the requests have none
     private final int replyLines;
     private final StringBuilder refusal = new StringBuilder();
 
@@ -68,9 +69,7 @@ final class AppendPipe implements AutoCloseable {
      */
     AppendPipe(final InetSocketAddress leader, final Access access, final Append append, final int mostInFlight)
             throws IOException {
-        requestBytes = append.request().length;
         replyLines = append.replyLines();
-        requests = append.repeated(Math.min(mostInFlight, Math.max(1, REQUESTS_BYTES / requestBytes)));
         replies = ByteBuffer.allocateDirect(Math.min(REPLIES_BYTES / REPLY_BYTES, mostInFlight) * REPLY_BYTES);
         counts = new int[BitUtil.findNextPositivePowerOfTwo(mostInFlight)];
         sentNs = new long[counts.length];
@@ -81,6 +80,11 @@ final class AppendPipe implements AutoCloseable {
             if (access.isSomebody()) {
                 connection.greet(deadlineNs); // which logs in
             }
+            final int length = append.request().length;
+            final Append own = append.isOnce() ? WriterNumbers.register(connection, length, deadlineNs) : append;
+            numbers = append.isOnce() ? new WriterNumbers(own, length) : null;
+            requestBytes = own.request().length;
+            requests = own.repeated(Math.min(mostInFlight, Math.max(1, REQUESTS_BYTES / requestBytes)));
             channel = connection.release();
             tls = connection.tls();
             if (tls == null) {
@@ -142,7 +146,13 @@ final class AppendPipe implements AutoCloseable {
         while (owedBytes > 0) {
             requests.limit((int) Math.min(requests.capacity(), phase + owedBytes))
                     .position(phase);
+            if (numbers != null) {
+                numbers.fill(requests);
+            }
             final int written = stream.write(requests);
+            if (numbers != null) {
+                numbers.onSent(phase, phase + written);
+            }
             owedBytes -= written;
             phase = (phase + written) % requestBytes;
             if (requests.hasRemaining()) {

@@ -26,6 +26,7 @@ record ClientLoad(String name, String title, int writers, int inFlight, int tail
                     UNREAD,
                     new ClientLoad("tails-50", "1 client at 2,000/s, 50 tails", 1, 0, 50),
                     new ClientLoad("tails-200", "1 client at 2,000/s, 200 tails", 1, 0, 200)),
+            List.of(new ClientLoad("pipeline", "1 client, 1,024 appends in flight", 1, 1024, 0)),
             List.of(PIPELINES));
 
     private static final int RATE = 2000;

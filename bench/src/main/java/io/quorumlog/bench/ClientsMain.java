@@ -40,7 +40,7 @@ final class ClientsMain implements Callable<Integer> {
             names = "--rows",
             paramLabel = "ROW",
             split = ",",
-            description = "any of 1, 50, 1000, tails-0, tails-50, tails-200, pipelines, rest; default: all")
+            description = "any of 1, 50, 1000, tails-0, tails-50, tails-200, pipeline, pipelines, rest; default: all")
     private List<String> rows = new ArrayList<>();
 
     @Option(
@@ -65,6 +65,9 @@ final class ClientsMain implements Callable<Integer> {
 
     @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
     private List<Path> clones = new ArrayList<>();
+
+    @Option(names = "--writers", description = "also measure APPENDONCE, with one writer per connection")
+    private boolean hasWriters;
 
     @Option(
             names = {"-h", "--help"},
@@ -107,6 +110,10 @@ final class ClientsMain implements Callable<Integer> {
 
     private void launch() throws IOException {
         contenders.add(ClusterContender.launch(OWN, LocalCluster.root()));
+        if (hasWriters) {
+            contenders.add(
+                    ClusterContender.launch("APPENDONCE", LocalCluster.root(), Append.once(Contender.PAYLOAD_BYTES)));
+        }
         clones.stream()
                 .map(clone -> clone.toAbsolutePath().normalize())
                 .distinct()

@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Three nodes that flush each entry. All clients are the leader's. */
-record ClusterContender(String name, LocalCluster cluster) implements Contender {
+record ClusterContender(String name, LocalCluster cluster, Append append) implements Contender {
     private static final int MEMBERS = 3;
 
     static ClusterContender launch(final String name, final Path clone) {
-        return new ClusterContender(name, LocalCluster.launch(clone, MEMBERS));
+        return launch(name, clone, Append.of(PAYLOAD_BYTES));
+    }
+
+    static ClusterContender launch(final String name, final Path clone, final Append append) {
+        return new ClusterContender(name, LocalCluster.launch(clone, MEMBERS), append);
     }
 
     @Override
@@ -18,7 +22,6 @@ record ClusterContender(String name, LocalCluster cluster) implements Contender 
         if (last == null) {
             throw new IOException(name + ": the leader does not answer STATUS");
         }
-        final Append append = Append.of(PAYLOAD_BYTES);
         return new Target(
                 cluster.address(leader), cluster.process(leader), append, append, "TAIL " + (Long.parseLong(last) + 1));
     }

@@ -191,7 +191,7 @@ final class ReportTables {
     }
 
     private static ClusterContender cluster(final String name, final String... settings) {
-        return new ClusterContender(name, LocalCluster.launch(MEMBERS, settings));
+        return new ClusterContender(name, LocalCluster.launch(MEMBERS, settings), Append.of(Contender.PAYLOAD_BYTES));
     }
 
     private void warmUp(final List<Contender> servers) throws IOException {

@@ -43,6 +43,16 @@ final class BenchProgramsIT extends BenchScript {
 
     @Test
     @Tag("faults")
+    void writersAreComparedWithPlainAppends() {
+        final Outcome outcome =
+                run("clients --redis none --rounds 1 --seconds 0.3 --rows pipeline --writers".split(" "));
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().matches("(?s).*APPENDONCE .* relative to this: rate \\d.*"), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
     void theReportPrintsAMarkdownTable() {
         final Outcome outcome = run("report", "--rounds=1", "--seconds=0.2", "--sections=reads");
 
