@@ -287,6 +287,9 @@ public final class Replica implements ReplicaPort {
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
             warnings.onIteration(nowNs);
+            if (retention.disks().isAnyNearlyFull()) {
+                checkpointer.hurry();
+            }
         }
         levels.onIteration(raft, retention, nowNs);
         if (nowNs >= markDeadlineNs) {

@@ -50,6 +50,11 @@ public final class Checkpointer {
         this.onTableLost = onTableLost;
     }
 
+    /** Lets the next checkpoint start without a pause, because a disk is low on space and waits for it. */
+    public void hurry() {
+        notBeforeNs = Long.MIN_VALUE;
+    }
+
     /** Takes the next step, if one is due. No batch may be open. */
     public void onIteration(final long nowNs) {
         if (log.checkpointStart() == 0 || table.isLoading() || !raft.acceptsControlEntries()) {
