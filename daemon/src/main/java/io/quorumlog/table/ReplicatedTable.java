@@ -34,6 +34,7 @@ public final class ReplicatedTable implements LogListener {
 
     private Stage stage = Stage.STALE;
     private long loadStart;
+    private long seenLogBytes;
     /** Whether a whole checkpoint has been applied. A log that starts at a snapshot may have to wait for one. */
     private boolean isComplete;
 
@@ -64,7 +65,13 @@ public final class ReplicatedTable implements LogListener {
         if (stage == Stage.STALE || (stage == Stage.LOADING && cursor.index() <= log.baseIndex())) {
             beginLoad();
         }
-        for (int read = 0; stage == Stage.LOADING && read < limits.loadSliceBytes(); ) {
+        if (stage != Stage.LOADING) {
+            return;
+        }
+        // The load must outpace the appends, or it would never reach the end of the log.
+        final long budget = limits.loadSliceBytes() + Math.max(0, log.bytes() - seenLogBytes);
+        seenLogBytes = log.bytes();
+        for (long read = 0; stage == Stage.LOADING && read < budget; ) {
             if (cursor.index() > log.lastIndex()) {
                 stage = Stage.CURRENT;
             } else {
@@ -87,6 +94,7 @@ public final class ReplicatedTable implements LogListener {
         stage = isComplete ? Stage.CURRENT : Stage.LOADING;
         loadStart = Math.max(log.checkpointStart(), log.baseIndex() + 1);
         cursor.seek(loadStart);
+        seenLogBytes = log.bytes();
     }
 
     private void apply(final LogRecord entry) {
