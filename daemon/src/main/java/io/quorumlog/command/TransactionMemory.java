@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap that all open transactions hold. One that gets no memory waits. The oldest always gets it, so they can't
+ * Bounds the heap that all open transactions hold. One that needs more than a kilobyte may have to wait. The oldest always gets it, so they can't
  * all wait for each other, and is aborted if it keeps others waiting for long.
  */
 final class TransactionMemory {
@@ -29,10 +29,10 @@ final class TransactionMemory {
 
     /** Returns a buffer of at least this size with the contents of the old one, or null if the transaction must wait. */
     byte @Nullable [] grow(final Transaction transaction, final byte[] old, final int needed, final long nowNs) {
-        final boolean takesSpare = spare.length >= needed;
+        final boolean takesSpare = spare.length >= needed && takenBytes + spare.length <= SHARED_BYTES;
         final int doubled = Math.min(BATCH_BYTES, Math.max(FIRST_BYTES, 2 * old.length));
         final int size = takesSpare ? spare.length : Math.max(needed, doubled);
-        while (takenBytes + size - old.length > SHARED_BYTES && !holders.isEmpty()) {
+        while (size > FIRST_BYTES && takenBytes + size - old.length > SHARED_BYTES && !holders.isEmpty()) {
             final Transaction oldest = holders.iterator().next();
             if (oldest == transaction) {
                 break;

@@ -146,14 +146,15 @@ public final class TransactionCommands {
         if (first < 0 || last < 0 || (areAllUsed && first == RunSearch.SKIPPED && last == RunSearch.SKIPPED)) {
             return WriterChecks.notFound(Math.min(first, last), writer, firstSeq, context);
         }
+        final long lastIndex = last + transaction.count() - 1 - transaction.lastSeqPosition();
         if (first == RunSearch.SKIPPED
+                || lastIndex > context.log().lastClientIndex()
                 || last == RunSearch.SKIPPED
                 || last - first != transaction.lastSeqPosition() - transaction.firstSeqPosition()) {
             final String error = "EXECABORT the writer's last number is " + lastUsed + ", but numbers " + firstSeq
                     + " to " + transaction.lastSeq() + " were not appended as this batch; nothing was appended now";
             return DeferredReply.error(error, writer, firstSeq, context);
         }
-        final long lastIndex = last + transaction.count() - 1 - transaction.lastSeqPosition();
         return IndexReply.REPEATED.queue(lastIndex, transaction.count(), writer, firstSeq, context);
     }
 
