@@ -23,6 +23,8 @@ final class ArchitectureTest {
         "io.quorumlog.raft..",
         "io.quorumlog.log..",
         "io.quorumlog.state..",
+        "io.quorumlog.table..",
+        "io.quorumlog.writer..",
         "io.quorumlog.session..",
         "io.quorumlog.command..",
         "io.quorumlog.auth..",

@@ -23,6 +23,9 @@ public final class WriterRegistry {
     /** Upper bound on the changes of one operation: two rows. */
     private static final int EFFECT_BYTES = 2 * MAX_ROW_BYTES;
 
+    /** Per iteration; about a millisecond. */
+    private static final int MAX_SCANNED_ROWS = 64 * 1024;
+
     private final ReplicaLog log;
     private final RowMap rows;
     private final TableLimits limits;
@@ -33,6 +36,8 @@ public final class WriterRegistry {
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[MAX_ROW_BYTES]);
     private final Row row = new Row();
     private final WriterRow value = new WriterRow(scratch);
+    private long iterationNs;
+    private int scannedRows;
 
     WriterRegistry(final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final long seed) {
         this.log = log;
@@ -73,6 +78,15 @@ public final class WriterRegistry {
 
     public boolean hasRoomForName() {
         return rows.count(WriterRow.NAME_TYPE) < limits.namedWriters();
+    }
+
+    /** Whether an unnamed writer must wait for the next iteration, because each eviction scans all writers. */
+    public boolean mustWaitToEvict(final long nowNs) {
+        if (nowNs != iterationNs) {
+            iterationNs = nowNs;
+            scannedRows = 0;
+        }
+        return scannedRows >= MAX_SCANNED_ROWS;
     }
 
     /**
@@ -122,6 +136,7 @@ public final class WriterRegistry {
     }
 
     private void evictLeastRecentlyUsed() {
+        scannedRows += count();
         long oldest = 0;
         long oldestIndex = Long.MAX_VALUE;
         WriterRow.putKey(scratch, 0);

@@ -46,6 +46,9 @@ public final class WriterCommands {
                     + " named writers; list them with WRITERS, and remove unused ones with WRITEREND";
             return DeferredReply.error(full, 0, 0, context);
         }
+        if (name.isEmpty() && registry.mustWaitToEvict(context.log().nowNs())) {
+            return context.retryIn(1);
+        }
         final WriterInfo writer = registry.register(name, instance);
         return writer == null ? Outcome.AFTER_APPENDS_RESUME : DeferredReply.write(idAndLastSeq(writer), context);
     }
