@@ -43,7 +43,8 @@ final class PeerSettings {
 
     void onGreeting(final int member, final MemberSettings settings) {
         levels.put(member, settings.speaks());
-        isNewCluster &= settings.isNewCluster();
+        // A member with an older version may have bootstrapped the cluster long ago, and still reports it as new.
+        isNewCluster &= settings.isNewCluster() && settings.supports() >= Level.NEWEST;
         settings.retention().forEach((id, theirs) -> {
             if (id == member) {
                 retention.put(id, theirs);
