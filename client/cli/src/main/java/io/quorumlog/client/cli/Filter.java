@@ -135,7 +135,7 @@ final class Filter {
         } catch (QuorumLogException | CommandRunner.CommandFailure e) {
             printer.flush();
             // A named writer stops here, because a later line would make the next run skip this one.
-            ended = runner.isNamedWriter() && e instanceof QuorumLogException;
+            ended = runner.isNamedWriter();
             String reason = ended && e instanceof UncertainException
                     ? e.getMessage() + "; run the same command again to resume"
                     : CommandRunner.inWords(e);
@@ -179,6 +179,9 @@ final class Filter {
                 }
                 last = step(lineNumber, line, words);
                 steps.put(last);
+                if (last.trouble != null && runner.isNamedWriter()) {
+                    return; // No later line may be appended.
+                }
             }
             finish(last);
             steps.put(new Step(lineNumber, null, null, null));
