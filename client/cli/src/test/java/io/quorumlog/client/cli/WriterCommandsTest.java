@@ -83,6 +83,13 @@ class WriterCommandsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"append \\q", "append", "apend b"})
+    void namedWriterStopsAtAMalformedLine(String line) {
+        assertEquals(1, run("append a\n" + line + "\nappend c\n", "--escaped", "--writer", "import").status());
+        assertEquals(List.of("a"), node.log());
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "multi\nappend a\nappend b\n",
