@@ -3,6 +3,7 @@ package io.quorumlog.languages;
 import static io.quorumlog.process.ProcessCluster.untilTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * With the options on the page, a library does not repeat an append by itself when the connection breaks before the reply: the
- * call fails, and the entry is in the log once.
+ * call fails, and the entry is in the log once. quorumlog-client repeats it as a writer, so its call succeeds.
  */
 @Tag("slow")
 final class LostReplyIT {
@@ -46,6 +47,7 @@ final class LostReplyIT {
         CLUSTER.open();
         // An unplanned election could lose a second reply.
         CLUSTER.setting("election-timeout-ms", 2_000).startAll();
+        CLUSTER.awaitLevel(Level.WRITERS);
         for (int id = 1; id <= CLUSTER.size(); id++) {
             final int port = CLUSTER.clientPort(id);
             PROXIES.add(new NodeProxy(
@@ -66,7 +68,7 @@ final class LostReplyIT {
 
     @ParameterizedTest
     @EnumSource
-    void appendIsNotRepeatedWhenItsReplyIsLost(final Library library) throws IOException {
+    void appendIsNotDuplicatedWhenItsReplyIsLost(final Library library) throws IOException {
         library.assume();
         LOSES_NEXT.set(false);
         final Path directory = Files.createDirectories(CLUSTER.directory().resolve(library.name()));
@@ -83,6 +85,10 @@ final class LostReplyIT {
             load.close();
             final List<RespClient.Entry> log = CLUSTER.awaitEqualLogs();
             record.check(library, log);
+            if (library == Library.QUORUMLOG_CLIENT) {
+                assertEquals(List.of(), record.failures());
+                return;
+            }
             final Set<String> payloads =
                     log.stream().map(RespClient.Entry::payload).collect(Collectors.toSet());
             // A library may refuse some more calls until it is connected again; those were never sent.

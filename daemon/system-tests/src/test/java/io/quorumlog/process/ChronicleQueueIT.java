@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,7 @@ final class ChronicleQueueIT {
         cluster.startAll();
         final long first = cluster.append("hello");
         final long second = cluster.append("gr\u00fc\u00dfe");
+        final String written = appendAsWriter();
         final Path place = Files.createDirectory(cluster.directory().resolve("place"));
         Files.writeString(place.resolve("PrintLog.java"), block("java", "PrintLog"));
         final Path built = Version.ROOT.toAbsolutePath().resolve("daemon/target");
@@ -38,7 +40,7 @@ final class ChronicleQueueIT {
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(0, process.waitFor(), () -> read(place.resolve("errors")));
-        assertEquals(first + " hello\n" + second + " gr\u00fc\u00dfe\n", output);
+        assertEquals(first + " hello\n" + second + " gr\u00fc\u00dfe\n" + written, output);
     }
 
     @Test
@@ -61,12 +63,29 @@ final class ChronicleQueueIT {
                 .start();
         try {
             ProcessCluster.untilTrue("the first entry", () -> read(output).endsWith("\n") || !process.isAlive());
+            final String written = appendAsWriter();
             final long second = cluster.append("again");
             ProcessCluster.untilTrue("the second entry", () -> read(output).endsWith("again\n") || !process.isAlive());
 
-            assertEquals(first + " hello\n" + second + " again\n", read(output), () -> read(place.resolve("errors")));
+            assertEquals(
+                    first + " hello\n" + written + second + " again\n",
+                    read(output),
+                    () -> read(place.resolve("errors")));
         } finally {
             process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Adds table entries and a batch to the log. Returns the lines that a reader must print for them. */
+    private String appendAsWriter() {
+        try (RespClient client = cluster.client(1)) {
+            final Object writer = ((List<?>) client.call("WRITER", "billing")).get(0);
+            final Object single = client.call("APPENDONCE", writer, 1, "once");
+            client.call("MULTI");
+            client.call("APPENDONCE", writer, 2, "debit");
+            client.call("APPENDONCE", writer, 3, "credit");
+            final List<?> batch = (List<?>) client.call("EXEC");
+            return single + " once\n" + batch.get(0) + " debit\n" + batch.get(1) + " credit\n";
         }
     }
 

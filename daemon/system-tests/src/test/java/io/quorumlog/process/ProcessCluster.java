@@ -444,6 +444,12 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         return 0;
     }
 
+    /** Waits until all running nodes are at a feature level. A new cluster may elect a leader before it gets there. */
+    public void awaitLevel(final int level) {
+        nodes.forEach((id, node) -> untilTrue(
+                "node " + id + " to reach level " + level, () -> !node.isAlive() || figure(id, "level") >= level));
+    }
+
     /** Some member that runs and does not lead. */
     public int follower(final int leader) {
         return nodes.entrySet().stream()

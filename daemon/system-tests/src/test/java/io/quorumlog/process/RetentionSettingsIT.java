@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -50,7 +51,7 @@ final class RetentionSettingsIT {
         cluster.start(2);
         cluster.start(3);
         cluster.awaitAllCount();
-        untilTrue("level 2", () -> cluster.figure(1, "level") == 2);
+        untilTrue("the newest level", () -> cluster.figure(1, "level") == Level.NEWEST);
         new LargeAppends(cluster).append(OVER_LIMIT_MIB);
 
         assertEquals(0, cluster.terminate(3));
@@ -98,14 +99,14 @@ final class RetentionSettingsIT {
 
         cluster.start(3);
 
-        untilTrue("level 2", () -> cluster.figure(3, "level") == 2);
+        untilTrue("the newest level", () -> cluster.figure(3, "level") == Level.NEWEST);
     }
 
     @Test
     void trimmedSecretLeavesEveryDiskAndIsNotCopiedToANewOne() {
         cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int wiped = cluster.follower(cluster.startAll());
-        untilTrue("level 2", () -> cluster.figure(cluster.awaitLeader(), "level") == 2);
+        untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);
         final long secret = cluster.append("hunter2-secret");
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
             assertEquals(secret + 1, client.call("TRIM", secret + 1));
@@ -134,7 +135,7 @@ final class RetentionSettingsIT {
     void clusterOnFullDisksStartsAndTrimsOnceRetentionIsSet() {
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.EXT4, 320));
         cluster.startAll();
-        untilTrue("level 2", () -> cluster.figure(cluster.awaitLeader(), "level") == 2);
+        untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);
         final String payload = "x".repeat(500_000);
         for (int restarts = 0; restarts < 3; restarts++) {
             untilTrue("the disks to fill", () -> {

@@ -1,10 +1,13 @@
 package io.quorumlog.process;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +47,7 @@ final class UpgradeIT {
         return Version.released();
     }
 
-    /** A rolling upgrade and downgrade under load, at level 2 with a trimmed log and each version's clients. */
+    /** A rolling upgrade and downgrade under load, at level 2 with a trimmed log and each version's clients. Then level 3. */
     @Test
     void secondReleaseAndTodaysWorkTogether() throws IOException {
         final Version released = Version.released("b55e79c");
@@ -60,6 +63,8 @@ final class UpgradeIT {
         try (load) {
             replace(first, Version.TODAY);
             assertOffersAsMuch(first, cluster.follower(first));
+            assertFreshReadsNeedANewLeader(first);
+            assertWritersWaitForTheLevel(first, "supports only level 2: upgrade that member");
             leadInTurn();
             replaceWiped(first % 3 + 1, released, first);
             ALL.stream().filter(id -> id != first).forEach(id -> replace(id, Version.TODAY));
@@ -81,6 +86,92 @@ final class UpgradeIT {
         assertEquals(
                 new Outcome(0, kept + "\tup to here\n"),
                 run(released, "client", "--servers", cluster.servers(), "read", "0", "count", "1"));
+
+        assertWritersWaitForTheLevel(first, "LEVEL 3 raises the level");
+        assertInstanceOf(Long.class, raiseLevel(Level.WRITERS));
+        cluster.awaitLevel(Level.WRITERS);
+        useWritersWithReleasedClients(released);
+        assertRefusesItsDirectory(cluster.follower(cluster.awaitLeader()), released);
+        cluster.awaitEqualLogs(kept);
+    }
+
+    private void assertFreshReadsNeedANewLeader(final int today) {
+        cluster.lead(cluster.follower(today));
+        try (RespClient client = cluster.client(today)) {
+            assertFailure("NO(T)?LEADER .*", client.call("LAST", "FRESH"));
+            assertFailure("NO(T)?LEADER .*", client.call("READ", 0, "FRESH"));
+        }
+    }
+
+    private void assertWritersWaitForTheLevel(final int today, final String remedy) {
+        cluster.lead(today);
+        // The remedy depends on which members are connected.
+        ProcessCluster.untilTrue(
+                "all members to be connected",
+                () -> ALL.stream()
+                        .filter(id -> id != today)
+                        .allMatch(id -> cluster.status(today)
+                                .getOrDefault("member_" + id, "")
+                                .contains("connected=yes")));
+        try (RespClient client = cluster.client(today)) {
+            for (final String request :
+                    List.of("WRITER", "APPENDONCE 1 1 x", "APPENDIFONCE 1 1 0 x", "OUTCOME 1 1", "WRITEREND 1")) {
+                final Object[] words = request.split(" ");
+                assertFailure(
+                        "ERR the cluster is at feature level 2, but " + words[0] + " needs level 3: .*" + remedy + ".*",
+                        client.call(words));
+            }
+            assertFailure("ERR transactions are not supported.* level 3: .*", client.call("MULTI"));
+            assertFailure("ERR not executed.*", client.call("APPEND", "refused"));
+            assertFailure("EXECABORT .*", client.call("EXEC"));
+            assertFalse(
+                    client.readAll(0).stream().anyMatch(entry -> entry.payload().equals("refused")));
+        }
+    }
+
+    private static void assertFailure(final String pattern, final Object reply) {
+        final String message = assertInstanceOf(RespClient.Failure.class, reply).message();
+        assertTrue(message.matches(pattern), message);
+    }
+
+    /** The released CLI, and with it the released library, appends and reads among a writer's entries. */
+    private void useWritersWithReleasedClients(final Version released) {
+        final List<String> options = List.of("--servers", cluster.servers(), "--timeout", "60");
+        try (ClientProcess old = client(released.script("client", options), released + " client");
+                QuorumLogClient writer = QuorumLogClient.builder()
+                        .servers(cluster.servers())
+                        .timeout(ProcessCluster.PATIENCE)
+                        .writer("billing")
+                        .build()) {
+            final long single = writer.append(1, "once".getBytes(UTF_8));
+            old.type("append plain");
+            final String plain = old.awaitLine(1);
+            final List<Long> batch = writer.appendAll(2, List.of("debit".getBytes(UTF_8), "credit".getBytes(UTF_8)));
+            assertEquals(single, writer.append(1, "once".getBytes(UTF_8)));
+            ALL.forEach(id -> cluster.awaitCommit(id, batch.get(1)));
+            old.type("read " + single);
+            old.end();
+
+            assertEquals(
+                    List.of(
+                            plain,
+                            single + "\tonce",
+                            plain + "\tplain",
+                            batch.get(0) + "\tdebit",
+                            batch.get(1) + "\tcredit"),
+                    old.lines());
+        }
+    }
+
+    /** The released node exits with a clear message, and today's starts on the same directory afterwards. */
+    private void assertRefusesItsDirectory(final int id, final Version released) {
+        assertEquals(0, cluster.terminate(id), cluster.node(id)::output);
+        cluster.giveVersion(id, released);
+        final NodeProcess refused = cluster.start(id);
+        assertEquals(1, refused.awaitExit(), refused::output);
+        assertTrue(
+                refused.outputTail(1).endsWith("it was written by a newer version; start that one"), refused::output);
+        start(id, Version.TODAY);
     }
 
     /** The first index that is left. */
@@ -157,8 +248,8 @@ final class UpgradeIT {
                 "level, until member " + third + " raises its max-level",
                 cluster.status(third).get("kept_for"));
         leadInTurn();
-        final String refusal =
-                assertInstanceOf(RespClient.Failure.class, raiseLevel()).message();
+        final String refusal = assertInstanceOf(RespClient.Failure.class, raiseLevel(Level.RETENTION))
+                .message();
         assertTrue(refusal.startsWith("ERR member " + third + " supports only level 1"), refusal);
     }
 
@@ -170,7 +261,7 @@ final class UpgradeIT {
         cluster.lead(late % 3 + 1);
         final AtomicLong raised = new AtomicLong();
         ProcessCluster.untilTrue("the level to rise", () -> {
-            raised.set(raiseLevel() instanceof Long index ? index : 0);
+            raised.set(raiseLevel(Level.RETENTION) instanceof Long index ? index : 0);
             return raised.get() > 0;
         });
 
@@ -185,13 +276,7 @@ final class UpgradeIT {
         cluster.awaitCommit(late, raised.get());
         assertEquals(2, cluster.figure(late, "level"));
 
-        assertEquals(0, cluster.terminate(late), cluster.node(late)::output);
-        cluster.giveVersion(late, released);
-        final NodeProcess refused = cluster.start(late);
-        assertEquals(1, refused.awaitExit(), refused::output);
-        assertTrue(
-                refused.outputTail(1).endsWith("it was written by a newer version; start that one"), refused::output);
-        start(late, Version.TODAY);
+        assertRefusesItsDirectory(late, released);
     }
 
     /** A released client makes 1 of the 0, which once meant the same, and says what is wrong. */
@@ -256,9 +341,9 @@ final class UpgradeIT {
         return found("--[a-z-]+|(?m)^  (scripts/cluster )?[a-z]+(?= [A-Z\\[]|  )", help.output);
     }
 
-    private Object raiseLevel() {
+    private Object raiseLevel(final int level) {
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
-            return client.call("LEVEL", 2);
+            return client.call("LEVEL", level);
         }
     }
 
