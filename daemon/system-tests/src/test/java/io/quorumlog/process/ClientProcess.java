@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A client as a process of its own, to which a test types lines, and whose lines it awaits. */
 final class ClientProcess implements AutoCloseable {
+    private static final int SIGKILL_STATUS = 137;
+
     private final String name;
     private final Process process;
     private final Path output;
@@ -81,6 +83,12 @@ final class ClientProcess implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         assertEquals(0, process.exitValue(), this::toString);
+    }
+
+    /** Sends SIGKILL, and checks that it had not ended by itself. */
+    void kill() {
+        process.toHandle().destroyForcibly();
+        assertEquals(SIGKILL_STATUS, process.onExit().join().exitValue(), this::toString);
     }
 
     @Override
