@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Debian's libraries for Ruby, PHP and Perl, connected as {@code docs/develop/languages.md} says, follow a leadership transfer. */
+/** Debian's libraries for Ruby, PHP and Perl, connected as {@code docs/develop/languages.md} says, follow a leadership transfer and append batches. */
 @Tag("slow")
 final class ScriptingLibrariesIT {
     /** In the page's order. Each loop prints the index of every append that succeeds. */
@@ -50,10 +50,7 @@ final class ScriptingLibrariesIT {
     @ParameterizedTest
     @EnumSource
     void appendsContinueAfterATransfer(final Language language) throws IOException {
-        final List<String> probe = new ArrayList<>(language.probe);
-        probe.add(0, language.interpreter);
-        assumeTrue(
-                RunningProgram.succeeds(probe.toArray(String[]::new)), language + "'s Redis library is not installed");
+        assume(language);
         final ProcessCluster cluster = SHARED.get();
         final Path file = Files.writeString(
                 cluster.directory().resolve("program"),
@@ -67,6 +64,51 @@ final class ScriptingLibrariesIT {
 
             awaitAppendAfter(cluster.append("by the new leader"), program);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void batchIsAppendedWholeOrNotAtAll(final Language language) throws IOException {
+        assume(language);
+        final ProcessCluster cluster = SHARED.get();
+        final Path file = Files.writeString(
+                cluster.directory().resolve("program"),
+                LanguagesPage.programs("Ruby, PHP and Perl", cluster).get(language.ordinal()) + batches(language));
+
+        BatchesIT.check(
+                cluster, () -> RunningProgram.start(cluster.directory(), language.interpreter, file.toString()));
+    }
+
+    private static String batches(final Language language) {
+        return switch (language) {
+            case RUBY -> """
+                    begin
+                      log.multi { |batch| batch.call("APPEND", "never"); batch.call("APPENDIF", 0, "never") }
+                    rescue Redis::CommandError => error
+                      puts error.message
+                    end
+                    puts log.multi { |batch| batch.call("APPEND", "debit"); batch.call("APPEND", "credit") }.join(" ")
+                    """;
+            // Predis has no transaction() on Sentinel connections.
+            case PHP -> """
+                    $run = fn(...$all) => array_map([$log, "executeRaw"], [["MULTI"], ...$all, ["EXEC"]])[3];
+                    echo $run(["APPEND", "never"], ["APPENDIF", 0, "never"]), "\\n";
+                    echo implode(" ", $run(["APPEND", "debit"], ["APPEND", "credit"])), "\\n";
+                    """;
+            case PERL -> """
+                    $log->multi; $log->__std_cmd("APPEND", "never"); $log->__std_cmd("APPENDIF", 0, "never");
+                    eval { $log->exec }; print $@;
+                    $log->multi; $log->__std_cmd("APPEND", "debit"); $log->__std_cmd("APPEND", "credit");
+                    print join(" ", $log->exec), "\\n";
+                    """;
+        };
+    }
+
+    private static void assume(final Language language) {
+        final List<String> probe = new ArrayList<>(language.probe);
+        probe.add(0, language.interpreter);
+        assumeTrue(
+                RunningProgram.succeeds(probe.toArray(String[]::new)), language + "'s Redis library is not installed");
     }
 
     private static void awaitAppendAfter(final long index, final RunningProgram program) {
