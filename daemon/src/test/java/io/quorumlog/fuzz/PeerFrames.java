@@ -6,6 +6,7 @@ import io.quorumlog.codec.peer.ClockReading;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.peer.KeepAlive;
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.TimeoutNow;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
@@ -45,6 +46,7 @@ final class PeerFrames {
         frames.add(frame(new KeepAlive().wrapAndEncode(buffer, 0, 2, 4)));
         frames.add(frame(new ClockReading().wrapAndAsk(buffer, 0, 2, 5).leapt(true)));
         frames.add(frame(new ClockReading().wrapAndAnswer(buffer, 0, 2, 5, 1_700_000_000_000L)));
+        frames.add(frame(new ReadIndexMessage().wrapAndEncode(buffer, 0, 2, 5, 9)));
         for (final int entries : new int[] {0, 1, 3, 40}) {
             frames.add(entries(buffer, entries));
         }

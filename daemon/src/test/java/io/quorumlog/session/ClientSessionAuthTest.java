@@ -41,6 +41,7 @@ class ClientSessionAuthTest {
             Command.READ,
             Command.TAIL,
             Command.LAST,
+            Command.WRITERS,
             Command.PING,
             Command.ECHO,
             Command.STATUS,
@@ -66,10 +67,17 @@ class ClientSessionAuthTest {
             Command.UNSUBSCRIBE,
             Command.PUNSUBSCRIBE);
 
-    private static final Set<Command> FOR_APPENDERS = EnumSet.of(Command.APPEND, Command.APPENDIF);
+    private static final Set<Command> FOR_APPENDERS = EnumSet.of(
+            Command.APPEND,
+            Command.APPENDIF,
+            Command.WRITER,
+            Command.APPENDONCE,
+            Command.APPENDIFONCE,
+            Command.OUTCOME,
+            Command.WRITEREND);
     private static final Set<Command> FOR_ADMINS = EnumSet.of(Command.TRANSFER, Command.TRIM);
 
-    private final FakeLog log = new FakeLog().entry(1, "a").commit(1);
+    private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);
     private final Sessions sessions = FakeClient.sessions(log);
     private final Map<String, Users.User> users = new HashMap<>();
 
@@ -127,10 +135,10 @@ class ClientSessionAuthTest {
         return FOR_APPENDERS.contains(command) ? Permission.APPEND : Permission.READ;
     }
 
-    /** Requests with the command, of each number of arguments up to three that it takes. */
+    /** Requests with the command, of each number of arguments up to four that it takes. */
     private static List<String> requests(final Command command) {
         final List<String> requests = new ArrayList<>();
-        for (int arguments = 0; arguments <= 3; arguments++) {
+        for (int arguments = 0; arguments <= 4; arguments++) {
             if (command.takes(1 + arguments)) {
                 requests.add(command + " 1".repeat(arguments));
             }

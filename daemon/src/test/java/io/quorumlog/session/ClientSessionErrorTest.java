@@ -25,7 +25,7 @@ class ClientSessionErrorTest {
                 "APPENDIF           | -ERR wrong number of arguments for 'appendif'",
                 "APPENDIF 1         | -ERR wrong number of arguments for 'appendif'",
                 "read               | -ERR wrong number of arguments for 'read'",
-                "READ 1 2 3 4 5 6   | -ERR wrong number of arguments for 'read'",
+                "READ 1 2 3 4 5 6 7 | -ERR wrong number of arguments for 'read'",
                 "TAIL               | -ERR wrong number of arguments for 'tail'",
                 "TAIL 1 2           | -ERR wrong number of arguments for 'tail'",
                 "LAST 1             | -ERR wrong number of arguments for 'last'",
@@ -52,7 +52,7 @@ class ClientSessionErrorTest {
                 "READ 1 COUNT 1 BLOCK | -ERR BLOCK must be followed by a number",
                 "READ 1 COUNT 1 count 2 | -ERR COUNT is given twice",
                 "READ 1 BLOCK 1 BLOCK 1 | -ERR BLOCK is given twice",
-                "READ 1 5           | -ERR unknown option '5' for 'read': expected COUNT n or BLOCK ms",
+                "READ 1 5           | -ERR unknown option '5' for 'read': expected COUNT n, BLOCK ms or FRESH",
             })
     void errorSaysWhatIsWrong(final String line, final String error) {
         client.line(line, "PING");

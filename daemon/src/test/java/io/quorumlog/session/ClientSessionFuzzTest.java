@@ -25,7 +25,7 @@ final class ClientSessionFuzzTest {
 
     private static final byte[] METRICS = new byte[3_000];
 
-    private FakeLog log = new FakeLog();
+    private FakeLog log = new FakeLog().withoutWriters();
     private boolean isCutShort;
 
     @Test
@@ -35,7 +35,7 @@ final class ClientSessionFuzzTest {
 
     private void take(final byte[] input, final int length, final SplittableRandom random) {
         if (log.lastIndex() > MAX_ENTRIES) {
-            log = new FakeLog();
+            log = new FakeLog().withoutWriters();
         }
         log.leads(log.term() + 1).commit(log.lastIndex());
         log.acceptsAppends = true;

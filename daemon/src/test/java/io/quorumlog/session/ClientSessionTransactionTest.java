@@ -8,15 +8,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** MULTI: all or nothing, and as there is no all, nothing. */
+/** MULTI below the feature level of atomic batches: nothing is appended. */
 class ClientSessionTransactionTest {
     private static final String MULTI =
-            "-ERR transactions are not supported: no command is executed until you send EXEC or DISCARD\r\n";
+            "-ERR transactions are not supported: no command is executed until you send EXEC or DISCARD."
+                    + " MULTI needs feature level 3: member 2 is not connected; LEVEL 3 raises the level without that member\r\n";
     private static final String BEHIND =
             "-ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI\r\n";
     private static final String EXEC = "-EXECABORT transactions are not supported: nothing was executed\r\n";
 
-    private final FakeLog log = new FakeLog();
+    private final FakeLog log = new FakeLog().withoutWriters().entry(1, "first").commit(1);
     private final FakeClient client = new FakeClient(FakeClient.sessions(log));
 
     /** The mistake: MULTI and EXEC are refused, and the entries between them are in the log. */
@@ -28,21 +29,20 @@ class ClientSessionTransactionTest {
         client.send(request("MULTI") + request("APPEND", "a") + request("APPENDIF", "0", "b") + request("EXEC"));
         client.line("APPEND c");
 
-        assertEquals(MULTI + BEHIND.repeat(2) + EXEC + ":1\r\n", client.replies() + FakeLogs.commitAll(log, client));
-        assertEquals(1, log.lastIndex());
+        assertEquals(MULTI + BEHIND.repeat(2) + EXEC + ":2\r\n", client.replies() + FakeLogs.commitAll(log, client));
+        assertEquals(2, log.lastIndex());
     }
 
     @Test
     void discardEndsATransactionToo() {
         client.line("multi", "APPEND a", "DISCARD", "APPEND b");
 
-        assertEquals(MULTI + BEHIND + "+OK\r\n:1\r\n", client.replies() + FakeLogs.commitAll(log, client));
-        assertEquals("b", log.payload(1));
+        assertEquals(MULTI + BEHIND + "+OK\r\n:2\r\n", client.replies() + FakeLogs.commitAll(log, client));
+        assertEquals("b", log.payload(2));
     }
 
     @Test
     void nothingBehindItIsCarriedOutWhateverItIs() {
-        log.entry(1, "a").commit(1);
         client.line("MULTI").replies();
         final String[] requests = {
             "READ 1",
@@ -83,7 +83,7 @@ class ClientSessionTransactionTest {
         client.line("MULTI").send(request("APPEND", "x".repeat(1_100_000))).line("EXEC");
 
         assertTrue(client.allReplies().matches("(?s)-ERR trans.*\r\n-TOOBIG .*\r\n-EXECABORT .*"));
-        assertEquals(0, log.lastIndex());
+        assertEquals(1, log.lastIndex());
     }
 
     @Test
@@ -100,7 +100,7 @@ class ClientSessionTransactionTest {
 
         assertEquals(
                 "-ERR EXEC without MULTI\r\n-ERR DISCARD without MULTI\r\n"
-                        + "-ERR transactions are not supported: use APPENDIF for a conditional append\r\n+OK\r\n"
+                        + "-ERR WATCH is not supported: use APPENDIF for a conditional append\r\n+OK\r\n"
                         + "-ERR wrong number of arguments for 'multi'\r\n+PONG\r\n",
                 client.replies());
     }
@@ -111,7 +111,7 @@ class ClientSessionTransactionTest {
         client.line("APPEND a", "MULTI", "APPEND b", "EXEC");
         assertEquals("", client.replies());
 
-        assertEquals(":1\r\n" + MULTI + BEHIND + EXEC, FakeLogs.commitAll(log, client));
-        assertEquals(1, log.lastIndex());
+        assertEquals(":2\r\n" + MULTI + BEHIND + EXEC, FakeLogs.commitAll(log, client));
+        assertEquals(2, log.lastIndex());
     }
 }

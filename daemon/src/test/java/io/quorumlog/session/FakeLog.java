@@ -6,11 +6,15 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.LogFixture;
+import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.TableLimits;
 import io.quorumlog.writer.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -67,6 +71,13 @@ class FakeLog implements ReplicatedLog {
         terms = Arrays.copyOf(terms, entries + 1);
         kinds = Arrays.copyOf(kinds, entries + 1);
         bytes = new UnsafeBuffer(Arrays.copyOf(bytes.byteArray(), length));
+    }
+
+    /** Goes to the last level without writers and batches, which need a real replica. */
+    FakeLog withoutWriters() {
+        level = Level.RETENTION;
+        nextLevel = Level.RETENTION;
+        return this;
     }
 
     /** Forgets all entries. */
@@ -431,9 +442,11 @@ class FakeLog implements ReplicatedLog {
         throw new UnsupportedOperationException("batches are tested with a real replica");
     }
 
+    /** An empty table that can only be read. */
     @Override
     public Writers writers() {
-        throw new UnsupportedOperationException("writers are tested with a real replica");
+        final ReplicaLog empty = new LogFixture(1024).log;
+        return new Writers(empty, new ReplicatedTable(empty, TableLimits.DEFAULT), null, 1);
     }
 
     @Override
@@ -443,7 +456,8 @@ class FakeLog implements ReplicatedLog {
 
     @Override
     public long firstIndexAt(final long timestampMs) {
-        throw new UnsupportedOperationException("timed reads are tested with a real replica");
+        final long index = Math.max(firstIndex(), timestampMs - TIMESTAMP_MS);
+        return Math.min(index, commitIndex + 1);
     }
 
     @Override

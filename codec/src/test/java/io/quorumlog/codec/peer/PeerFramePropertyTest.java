@@ -29,7 +29,7 @@ class PeerFramePropertyTest {
     /** Year 9999. */
     private static final long LATEST_MS = 253_402_300_799_999L;
     /** By kind; 0 for one that this version does not know. */
-    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 0, 0, 34, 0};
+    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 0, 34, 0};
 
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_PAYLOAD));
 
@@ -128,6 +128,9 @@ class PeerFramePropertyTest {
             assertEquals(frame.getLong(48), reply.conflictTerm());
             assertEquals((flags & 1) != 0, reply.isRefused());
             assertEquals((flags & 2) != 0, reply.isBlank());
+        } else if (message instanceof ReadIndexMessage read) {
+            assertEquals(frame.getLong(16), read.id());
+            assertEquals(frame.getLong(24), read.index());
         } else if (message instanceof ClockReading reading) {
             final int flags = frame.getShort(32);
             assertEquals(frame.getLong(16), reading.askedNs());
