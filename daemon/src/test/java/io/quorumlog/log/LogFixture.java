@@ -87,6 +87,28 @@ public final class LogFixture {
         return new String(bytes, UTF_8);
     }
 
+    /** A client entry that is not the last of its atomic batch. */
+    public static LogRecord batchEntry(final long index, final long term, final String text) {
+        final UnsafeBuffer payload = new UnsafeBuffer(text.getBytes(UTF_8));
+        final int length = payload.capacity();
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[LogRecord.HEADER_LENGTH + length]);
+        LogRecord.encodeHeader(
+                bytes,
+                0,
+                RecordKind.CLIENT,
+                (byte) 3,
+                LogRecord.MORE,
+                index,
+                term,
+                0,
+                payload,
+                0,
+                length,
+                new Crc32c());
+        bytes.putBytes(LogRecord.HEADER_LENGTH, payload, 0, length);
+        return new LogRecord().wrap(bytes, 0, bytes.capacity());
+    }
+
     public static LogRecord record(
             final byte kind, final long index, final long term, final long timestampMs, final byte[] payload) {
         final DirectBuffer source = new UnsafeBuffer(payload);

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.PendingText;
+import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +12,12 @@ import java.util.List;
  *
  * @param connected whether all members are connected
  */
-record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notices) implements ReplicaEnvironment {
+record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notices, TableLimits tableLimits)
+        implements ReplicaEnvironment {
+    NoEnvironment(final boolean connected, final DiskSpace diskSpace, final List<String> notices) {
+        this(connected, diskSpace, notices, TableLimits.DEFAULT);
+    }
+
     NoEnvironment(final boolean connected) {
         this(connected, new FakeDisk(), new ArrayList<>());
     }
@@ -34,6 +40,11 @@ record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notice
     @Override
     public void onDiskFull() {
         notices.add("STOP");
+    }
+
+    @Override
+    public void onTableLost() {
+        throw new AssertionError("the table was lost");
     }
 
     @Override

@@ -68,6 +68,28 @@ class RequestParserPropertyTest {
         assertEquals(SlowParser.found(MAX_PAYLOAD, input), ParserDriver.found(MAX_PAYLOAD, input, single));
     }
 
+    /** Short arguments are taken at once if they have arrived whole. */
+    @Test
+    void shortArgumentsGiveTheSameWholeAsAByteAtATime() {
+        Seeds.run(1000, random -> {
+            String[] arguments = new String[Any.between(random, 2, 6)];
+            Arrays.setAll(arguments, i -> "7".repeat(Any.of(random, 0, 1, 2, 9, 10, 11, 20, 21, 99, 100)));
+            arguments[0] = Any.of(random, "APPEND", "APPENDONCE", "APPENDIFONCE", "ECHO", arguments[0]);
+            byte[] input = bytes(array(arguments) + array("PING"));
+            if (random.nextBoolean()) {
+                input[random.nextInt(input.length)] =
+                        bytes(Any.of(random, "$", "\r", "\n", "/", "0", "9", ":", "-"))[0];
+            }
+            int[] single = new int[input.length];
+            Arrays.fill(single, 1);
+
+            List<String> whole = ParserDriver.found(MAX_PAYLOAD, input);
+
+            assertEquals(ParserDriver.found(MAX_PAYLOAD, input, single), whole);
+            assertEquals(SlowParser.found(MAX_PAYLOAD, input), whole);
+        });
+    }
+
     @Test
     void anyBytesGiveWhatTheSlowParserFinds() {
         Seeds.run(1000, random -> {

@@ -168,7 +168,9 @@ final class SlowParser {
 
     private String describe(String form, List<String> arguments, boolean tooLarge) {
         String command = arguments.get(0);
-        int payload = command.equalsIgnoreCase("APPEND") ? 1 : command.equalsIgnoreCase("APPENDIF") ? 2 : -1;
+        int payload =
+                List.of("APPEND", "APPENDIF", "APPENDONCE", "APPENDIFONCE").indexOf(command.toUpperCase(Locale.ROOT))
+                        + 1;
         boolean oversize = payload > 0
                 && arguments.size() == payload + 1
                 && arguments.get(payload).length() > maxPayloadBytes;

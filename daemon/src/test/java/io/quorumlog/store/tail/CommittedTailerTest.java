@@ -10,6 +10,7 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.LogFixture;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A tailer on real files, which the real store writes between its polls. */
 @NullUnmarked
@@ -200,6 +203,55 @@ final class CommittedTailerTest {
             node.settle();
             assertEquals(List.of("entry 3"), drain(tailer));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 100_000})
+    void halfABatchThatRecoveryCutsOffIsForgotten(final int payloadBytes) {
+        writeHalfABatch(payloadBytes);
+
+        try (TrimmedLog node = new TrimmedLog(directory)) {
+            // These have the offsets and lengths of the lost entries.
+            final String text = "n".repeat(payloadBytes);
+            node.log.appendReplicated(LogFixture.batchEntry(4, 2, "new"));
+            node.log.appendReplicated(LogFixture.batchEntry(5, 2, text));
+            replicate(node, 6, "end");
+            mark(node, 6);
+
+            assertEquals(List.of("kept", "new", text, "end"), drain(tailer));
+        }
+    }
+
+    /** Recovery shortens the file before it makes room again, and reading a mapping beyond the end raises SIGBUS. */
+    @Test
+    void tailerWithinHalfABatchWaitsWhileTheFileIsShorterThanItsPosition() throws IOException {
+        writeHalfABatch(200_000);
+        final long cut = documentOf("old");
+        try (RandomAccessFile out = new RandomAccessFile(file(1).toFile(), "rw")) {
+            out.setLength(cut);
+            out.setLength(StoreFormat.minimumLength(cut));
+        }
+        assertNull(tailer.poll());
+
+        try (TrimmedLog node = new TrimmedLog(directory)) {
+            mark(node, 3);
+            assertEquals(List.of("kept"), drain(tailer));
+        }
+    }
+
+    /** The tailer scans three entries of an incomplete batch, which supersede the uncommitted entry 3. */
+    private void writeHalfABatch(final int payloadBytes) {
+        try (TrimmedLog node = new TrimmedLog(directory)) {
+            node.append();
+            replicate(node, 3, "kept");
+            node.log.persistHardState(2, 0, false);
+            mark(node, 2);
+            node.log.appendReplicated(LogFixture.batchEntry(3, 2, "old"));
+            node.log.appendReplicated(LogFixture.batchEntry(4, 2, "x".repeat(payloadBytes)));
+            node.log.appendReplicated(LogFixture.batchEntry(5, 2, "end"));
+            node.opened.records().write();
+        }
+        assertEquals(List.of("entry 2"), drain(tailer));
     }
 
     /** Returns the offset of the uncommitted entry's document. */

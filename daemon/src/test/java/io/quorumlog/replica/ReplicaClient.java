@@ -1,0 +1,114 @@
+package io.quorumlog.replica;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.session.ClientSession;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** A connection to a {@link SingleMember}. Spaces separate the arguments of a request, and the lines of the replies. */
+final class ReplicaClient implements ReplyOutput {
+    private static final int MAX_ITERATIONS = 100_000;
+
+    final ClientSession session;
+
+    private final SingleMember member;
+    private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
+    private int inputStart;
+    private int inputEnd;
+    private int outputEnd;
+
+    ReplicaClient(final SingleMember member) {
+        this.member = member;
+        session = member.replica.sessions().open(this, new ClientInfo("client", true, null));
+    }
+
+    /** Queues requests, which the member reads in its next iteration. */
+    void send(final String... requests) {
+        final StringBuilder text = new StringBuilder();
+        for (final String request : requests) {
+            final String[] arguments = request.split(" ", -1);
+            text.append('*').append(arguments.length).append("\r\n");
+            for (final String argument : arguments) {
+                text.append('$')
+                        .append(argument.length())
+                        .append("\r\n")
+                        .append(argument)
+                        .append("\r\n");
+            }
+        }
+        input.putBytes(inputEnd, text.toString().getBytes(ISO_8859_1));
+        inputEnd += text.length();
+    }
+
+    /** Pipelines requests, and returns all replies. */
+    String ask(final String... requests) {
+        send(requests);
+        await();
+        return replies();
+    }
+
+    void await() {
+        for (int i = 0; inputStart < inputEnd || session.isWaiting(); i++) {
+            assertTrue(i < MAX_ITERATIONS, "a request is never answered");
+            member.iterate();
+        }
+    }
+
+    /** The replies since the last call. */
+    String replies() {
+        final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);
+        outputEnd = 0;
+        return replies.replace("\r\n", " ").stripTrailing();
+    }
+
+    void offer() {
+        for (int consumed = 1; consumed > 0 && inputStart < inputEnd; inputStart += consumed) {
+            consumed = session.onInput(input, inputStart, inputEnd);
+        }
+        if (inputStart == inputEnd) {
+            inputStart = 0;
+            inputEnd = 0;
+        }
+    }
+
+    @Override
+    public MutableDirectBuffer claim(final int length) {
+        output.checkLimit(outputEnd + length);
+        return output;
+    }
+
+    @Override
+    public int claimedOffset() {
+        return outputEnd;
+    }
+
+    @Override
+    public void commit(final int length) {
+        outputEnd += length;
+    }
+
+    @Override
+    public int room() {
+        return MAX_CLAIM_BYTES;
+    }
+
+    @Override
+    public boolean isOverfull() {
+        return false;
+    }
+
+    @Override
+    public void cutOff(final boolean isUrgent) {
+        throw new AssertionError("a client that reads everything was cut off");
+    }
+
+    @Override
+    public void onSessionReady() {
+        // Every iteration offers the input.
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorumlog.replica;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.MemoryRecordStream;
+import io.quorumlog.log.RecoveredLog;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.table.TableLimits;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A real replica that is alone in its cluster, with files in memory and a simulated clock. */
+final class SingleMember {
+    static final int MAX_ENTRY_BYTES = 1024 * 1024;
+    /** Makes checkpoints, loads and searches take several iterations. */
+    static final TableLimits SMALL_LIMITS = new TableLimits(100, 200, 2, 3, 2);
+
+    private static final NodeIdentity IDENTITY = new NodeIdentity(1, Membership.of(1));
+    private static final long MS = 1_000_000;
+    private static final long HEARTBEAT_NS = 50 * MS;
+
+    final MemoryRecordStream stream;
+    ReplicaLog log;
+    Replica replica;
+    /** A connection that is opened at each start. */
+    ReplicaClient client;
+
+    int maxLevel;
+    int unreadFiles;
+
+    private final TableLimits limits;
+    private final List<ReplicaClient> clients = new ArrayList<>();
+    private long nowNs;
+
+    SingleMember(final int fileBytes, final TableLimits limits) {
+        this(fileBytes, limits, Level.NEWEST);
+    }
+
+    SingleMember(final int fileBytes, final TableLimits limits, final int maxLevel) {
+        this.limits = limits;
+        this.maxLevel = maxLevel;
+        stream = new MemoryRecordStream(fileBytes);
+        restart();
+    }
+
+    /** Starts from the file indexes of all but the newest files. */
+    void restart() {
+        final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), IDENTITY, 2);
+        unreadFiles = recovered.report().unread();
+        stream.reopen(recovered);
+        log = new ReplicaLog(stream, recovered, IDENTITY);
+        final ReplicaConfig config = new ReplicaConfig(
+                1,
+                Membership.of(1),
+                new FakeAddresses(),
+                HEARTBEAT_NS,
+                6 * HEARTBEAT_NS,
+                12 * HEARTBEAT_NS,
+                MAX_ENTRY_BYTES,
+                maxLevel,
+                ReplicaConfig.LEVEL_PROBATION_NS,
+                ReplicaConfig.Retained.ALL,
+                7,
+                7,
+                "test",
+                "fsync");
+        final NoEnvironment environment = new NoEnvironment(true, new FakeDisk(), new ArrayList<>(), limits);
+        replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
+        clients.clear();
+        idle(1);
+        assertTrue(replica.isLeader());
+        client = connect();
+    }
+
+    ReplicaClient connect() {
+        final ReplicaClient connected = new ReplicaClient(this);
+        clients.add(connected);
+        return connected;
+    }
+
+    String ask(final String... requests) {
+        return client.ask(requests);
+    }
+
+    /** Sends WRITER, and returns the ID. */
+    long register(final String request) {
+        final String reply = ask(request);
+        assertTrue(reply.matches("\\*2 :[1-9]\\d* :\\d+"), reply);
+        return Long.parseLong(reply.split(" :", -1)[1]);
+    }
+
+    /** Sends a request whose reply must be an integer. */
+    long number(final String request) {
+        final String reply = ask(request);
+        assertTrue(reply.matches(":\\d+"), reply);
+        return Long.parseLong(reply.substring(1));
+    }
+
+    void assertError(final String prefix, final String request) {
+        final String reply = ask(request);
+        assertTrue(reply.startsWith("-" + prefix), request + ": " + reply);
+    }
+
+    /** Counts the stored entries of a kind. */
+    int count(final byte kind) {
+        int count = 0;
+        for (final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1); cursor.index() <= log.lastIndex(); ) {
+            count += log.reader().next(cursor).kind() == kind ? 1 : 0;
+        }
+        return count;
+    }
+
+    long wallMs() {
+        return 1_700_000_000_000L + nowNs / MS;
+    }
+
+    void idle(final int seconds) {
+        for (int i = 0; i < 20 * seconds; i++) {
+            iterate(HEARTBEAT_NS);
+        }
+    }
+
+    /** Runs one event-loop iteration, which takes a millisecond and flushes everything. */
+    void iterate() {
+        iterate(MS);
+    }
+
+    private void iterate(final long elapsedNs) {
+        nowNs += elapsedNs;
+        replica.time(nowNs, wallMs());
+        for (int i = 0; i < clients.size(); i++) {
+            clients.get(i).offer();
+        }
+        replica.fireTimers();
+        replica.sendPending();
+        final long seq = replica.lastRecordSeq();
+        stream.flushed(seq);
+        replica.onDurable(seq, seq);
+        replica.answerClients();
+    }
+}
