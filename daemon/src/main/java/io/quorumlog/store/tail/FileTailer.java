@@ -31,6 +31,7 @@ final class FileTailer implements AutoCloseable {
     private long lastOffset;
     private long lastChecksumAndLength;
     private boolean isAtEnd;
+    private boolean waitsInBatch;
 
     /**
      * Shows Chronicle a temporary directory with only a link to the file. In the node's directory, even a read-only
@@ -89,12 +90,16 @@ final class FileTailer implements AutoCloseable {
         if (isAtEnd) {
             return null;
         }
+        if (waitsInBatch) {
+            checkNotShortened();
+        }
         final long offset;
         final long length;
         // Metadata after the first record is damage. Skipping it could lead beyond the end of the file.
         try (DocumentContext document = tailer.readingDocument(mapped != null)) {
             if (!document.isPresent()) {
                 checkNotCut();
+                waitsInBatch = mapped != null && record.hasMore();
                 return null;
             }
             final Bytes<?> bytes = document.wire().bytes();
@@ -116,6 +121,7 @@ final class FileTailer implements AutoCloseable {
             throw file.damaged("the record at offset " + offset + " is not intact");
         }
         checkKnown();
+        waitsInBatch = false;
         lastOffset = offset;
         lastChecksumAndLength = copy.getLong(0);
         isAtEnd = record.kind() == RecordKind.FILE_INDEX;
@@ -125,6 +131,14 @@ final class FileTailer implements AutoCloseable {
     /** Accessing the mapping beyond the end of the file would raise SIGBUS. */
     private boolean isInFile(final long end) {
         return end <= fileLength || end <= file.path().toFile().length();
+    }
+
+    /** Recovery cuts off an incomplete atomic batch, so the file may briefly end before this position. */
+    private void checkNotShortened() throws FileChangedException {
+        final long next = StoreFormat.align(lastOffset + record.length());
+        if (file.path().toFile().length() < next + StoreFormat.DOCUMENT_HEADER_LENGTH) {
+            throw new FileChangedException();
+        }
     }
 
     /** A repair erases the end of a file and appends other records, among which this position means nothing. */
