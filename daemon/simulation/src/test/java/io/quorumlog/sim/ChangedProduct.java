@@ -45,7 +45,9 @@ final class ChangedProduct extends ClassLoader {
             throw new IllegalStateException(source + " must hold this once, and holds it "
                     + (at < 0 ? "nowhere" : "more than once") + ": " + text);
         }
-        compile(source, right.substring(0, at) + replacement + right.substring(at + text.length()));
+        final String wrong = right.substring(0, at) + replacement + right.substring(at + text.length());
+        // The nullness annotations are not on the class path at run time.
+        compile(source, wrong.replaceAll("import org\\.jspecify\\..*|@Nullable ", ""));
     }
 
     /** Runs seeds with these classes. */

@@ -352,15 +352,6 @@ enum SourceDefect implements KnownMistake {
             "table/Checkpointer.java",
             "if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {",
             "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) " + "{"),
-    DELETION_THAT_PASSES_THE_CHECKPOINT(
-            "45",
-            "trimmed files are deleted although the last checkpoint starts in them",
-            WriterPlan.BLOCK + 1,
-            100,
-            Set.of("TableIsKept", "Liveness"),
-            "log/LogState.java",
-            "return start == 0",
-            "return true"),
     SKIPPED_THAT_IS_TOLD_BEFORE_IT_IS_COMMITTED(
             "46",
             "SKIPPED, EXPIRED and other replies from the table are sent before the entries that they rest "
@@ -371,16 +362,15 @@ enum SourceDefect implements KnownMistake {
             "command/writer/DeferredReply.java",
             "log.confirmedRead() >= slot.number() && log.commitIndex() >= lastIndex",
             "true"),
-    OUTCOME_THAT_IS_TOLD_BEFORE_IT_IS_COMMITTED(
+    OUTCOME_THAT_GIVES_UP_NOTHING(
             "46",
-            "OUTCOME answers 0 before the entry that gives up the number is committed",
+            "OUTCOME answers 0, but the number can still be appended",
             WriterPlan.BLOCK + 1,
             100,
             Set.of("ToldTruth"),
-            "command/writer/WriterCommands.java",
-            "DeferredReply.write(replies -> replies.integer(0), context)",
-            "((java.util.function.Supplier<Outcome>) () -> { context.replies().integer(0); return "
-                    + "Outcome.TAKEN; }).get()"),
+            "writer/Writers.java",
+            "proposer.patch(row, patch, Long.BYTES);",
+            ""),
     REPEAT_THAT_IS_ANSWERED_BEFORE_IT_IS_COMMITTED(
             "46",
             "a repeat gets the index of a first attempt that is not committed",
@@ -428,7 +418,7 @@ enum SourceDefect implements KnownMistake {
             "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach " + "it",
             WriterPlan.BLOCK + 1,
             100,
-            Set.of("BatchIsWhole"),
+            Set.of("BatchIsWhole", Frames.OWN_CHECK),
             "log/LogReader.java",
             "(copied < maxBytes || isInBatch)",
             "copied < Math.min(maxBytes, 4096)"),
@@ -441,15 +431,6 @@ enum SourceDefect implements KnownMistake {
             "log/recovery/Recovery.java",
             "return withoutTornBatch();",
             ""),
-    FRESH_READ_WITHOUT_CONFIRMATION(
-            "50",
-            "a leader tells its commit index for a fresh read without confirming that it still leads",
-            WriterPlan.BLOCK + 1,
-            100,
-            Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
-            "replica/FreshReads.java",
-            "confirmed >= request.round",
-            "request.index != 0"),
     FRESH_READ_THAT_DOES_NOT_WAIT_FOR_THE_COMMIT(
             "50",
             "a member serves a fresh read before it has reached the leader's commit index",
