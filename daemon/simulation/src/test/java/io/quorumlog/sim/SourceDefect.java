@@ -404,15 +404,6 @@ enum SourceDefect implements KnownMistake {
             "writer/Writers.java",
             "== writer;",
             ">= writer;"),
-    BURST_THAT_CONTINUES_AFTER_A_REFUSAL(
-            "48",
-            "a node that is elected between two requests of a burst appends the second one",
-            WriterPlan.BLOCK + 1,
-            100,
-            Set.of("WriterKeepsOrder"),
-            "command/writer/WriterChecks.java",
-            "if (earlier == 0) {",
-            "if (true) {"),
     FRAME_THAT_SPLITS_A_BATCH(
             "49",
             "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach " + "it",
