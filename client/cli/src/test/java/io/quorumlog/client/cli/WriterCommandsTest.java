@@ -85,7 +85,10 @@ class WriterCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"append \\q", "append", "apend b"})
     void namedWriterStopsAtAMalformedLine(String line) {
-        assertEquals(1, run("append a\n" + line + "\nappend c\n", "--escaped", "--writer", "import").status());
+        assertEquals(
+                1,
+                run("append a\n" + line + "\nappend c\n", "--escaped", "--writer", "import")
+                        .status());
         assertEquals(List.of("a"), node.log());
     }
 
