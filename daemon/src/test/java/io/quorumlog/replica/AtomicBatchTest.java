@@ -137,6 +137,30 @@ class AtomicBatchTest {
     }
 
     @Test
+    void repeatThatReachesBeyondTheLogIsAborted() {
+        final String once = "APPENDONCE " + member.register("WRITER") + " 1 a";
+        assertEquals(next(2), exec(once, "APPEND b"));
+
+        assertAborted("not appended as this batch", once, "APPEND b", "APPEND c");
+    }
+
+    @Test
+    void smallBatchDoesNotWaitForMemory() {
+        final List<ReplicaClient> holders = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            holders.add(member.connect());
+            // Together they leave less than a kilobyte of the shared memory.
+            assertEquals("+OK +QUEUED", holders.get(i).ask("MULTI", "APPEND " + LARGEST.substring(100)));
+        }
+
+        member.client.send("MULTI", "APPEND a", "EXEC");
+        member.idle(1);
+
+        assertEquals("+OK +QUEUED *1 :2", member.client.replies());
+        assertEquals("*1 :3", holders.get(0).ask("EXEC"));
+    }
+
+    @Test
     void transactionWaitsForMemoryUntilAnotherClosesOrHasBeenOpenTooLong() {
         final List<ReplicaClient> holders = new ArrayList<>();
         for (int i = 0; i < 7; i++) {

@@ -9,22 +9,22 @@ import io.quorumlog.session.ClientSession;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** A connection to a {@link SingleMember}. Spaces separate the arguments of a request, and the lines of the replies. */
+/** A connection to a replica. Spaces separate the arguments of a request, and the lines of the replies. */
 final class ReplicaClient implements ReplyOutput {
     private static final int MAX_ITERATIONS = 100_000;
 
     final ClientSession session;
 
-    private final SingleMember member;
+    private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
     private int inputStart;
     private int inputEnd;
     private int outputEnd;
 
-    ReplicaClient(final SingleMember member) {
-        this.member = member;
-        session = member.replica.sessions().open(this, new ClientInfo("client", true, null));
+    ReplicaClient(final Replica replica, final Runnable iteration) {
+        this.iteration = iteration;
+        session = replica.sessions().open(this, new ClientInfo("client", true, null));
     }
 
     /** Queues requests, which the member reads in its next iteration. */
@@ -55,7 +55,7 @@ final class ReplicaClient implements ReplyOutput {
     void await() {
         for (int i = 0; inputStart < inputEnd || session.isWaiting(); i++) {
             assertTrue(i < MAX_ITERATIONS, "a request is never answered");
-            member.iterate();
+            iteration.run();
         }
     }
 

@@ -25,6 +25,7 @@ final class SingleMember {
     private static final long HEARTBEAT_NS = 50 * MS;
 
     final MemoryRecordStream stream;
+    final FakeDisk disk = new FakeDisk();
     ReplicaLog log;
     Replica replica;
     /** A connection that is opened at each start. */
@@ -69,7 +70,7 @@ final class SingleMember {
                 7,
                 "test",
                 "fsync");
-        final NoEnvironment environment = new NoEnvironment(true, new FakeDisk(), new ArrayList<>(), limits);
+        final NoEnvironment environment = new NoEnvironment(true, disk, new ArrayList<>(), limits);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
         clients.clear();
         idle(1);
@@ -78,7 +79,7 @@ final class SingleMember {
     }
 
     ReplicaClient connect() {
-        final ReplicaClient connected = new ReplicaClient(this);
+        final ReplicaClient connected = new ReplicaClient(replica, this::iterate);
         clients.add(connected);
         return connected;
     }

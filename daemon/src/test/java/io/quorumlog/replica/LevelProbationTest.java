@@ -1,0 +1,23 @@
+package io.quorumlog.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorumlog.codec.record.Level;
+import org.junit.jupiter.api.Test;
+
+/** An upgrade must leave time for a downgrade. */
+class LevelProbationTest {
+    @Test
+    void clusterThatAnOlderVersionCallsNewWaitsBeforeItRaisesTheLevel() {
+        final int older = Level.NEWEST - 1;
+        final ScriptedCluster cluster = new ScriptedCluster(
+                3, own -> new MemberSettings(own.blank(), own.electionTimeoutNs(), older, older, true, own.retention()));
+
+        cluster.connect(cluster.members); // Now all report the newest version.
+        cluster.run(ScriptedCluster.LEVEL_PROBATION_MS - 1);
+
+        final Replica leader = cluster.leader(cluster.members).replica;
+        assertEquals(older, leader.level());
+        cluster.await("the newest level", () -> leader.level() == Level.NEWEST);
+    }
+}

@@ -1,0 +1,211 @@
+package io.quorumlog.replica;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.peer.FrameReader;
+import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.log.MemoryRecordStream;
+import io.quorumlog.log.RecoveredLog;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.table.TableLimits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Real replicas in memory. A test decides which of them reach each other, and whose clock runs. */
+final class ScriptedCluster {
+    static final int FILE_BYTES = 16 * 1024;
+    static final int LEVEL_PROBATION_MS = 3000;
+
+    private static final long MS = 1_000_000;
+    private static final long HEARTBEAT_NS = 50 * MS;
+    private static final int MAX_ENTRY_BYTES = 4096;
+    private static final int MAX_ITERATIONS = 20_000;
+    /** A checkpoint appends one row per iteration. */
+    private static final TableLimits LIMITS = new TableLimits(1, 4096, 16, 100, 100);
+
+    private record Frame(Member from, byte[] bytes) {}
+
+    final List<Member> members = new ArrayList<>();
+
+    private final Membership membership;
+    private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));
+    private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[512 * 1024]);
+    private long wallMs = 1_700_000_000_000L;
+
+    ScriptedCluster(final int size) {
+        this(size, UnaryOperator.identity());
+    }
+
+    /** Bootstraps a cluster. {@code handshake} changes what the members first say about themselves. */
+    ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
+        membership = Membership.of(IntStream.rangeClosed(1, size).toArray());
+        membership.ids().forEach(id -> members.add(new Member(id)));
+        connect(members, handshake);
+        await("the bootstrap", () -> members.stream().allMatch(each -> each.replica.commitIndex() > 0));
+        run(100);
+    }
+
+    /** Waits until one of these members leads. */
+    Member leader(final List<Member> among) {
+        await("an election", () -> among.stream().anyMatch(each -> each.replica.isLeader()));
+        return among.stream().filter(each -> each.replica.isLeader()).findFirst().orElseThrow();
+    }
+
+    List<Member> except(final Member... excluded) {
+        return members.stream().filter(each -> !List.of(excluded).contains(each)).toList();
+    }
+
+    /** Silently drops all frames between these members and the others, including those in flight. */
+    void cutOff(final Member... group) {
+        for (final Member inside : group) {
+            for (final Member outside : except(group)) {
+                inside.reachable.remove(outside);
+                outside.reachable.remove(inside);
+            }
+        }
+    }
+
+    /** Opens new connections between all of these members. */
+    void connect(final List<Member> group) {
+        connect(group, UnaryOperator.identity());
+    }
+
+    private void connect(final List<Member> group, final UnaryOperator<MemberSettings> handshake) {
+        for (final Member member : group) {
+            for (final Member peer : group) {
+                if (peer != member) {
+                    member.inbox.removeIf(frame -> frame.from() == peer);
+                    member.reachable.add(peer);
+                    member.replica.onPeerConnection(peer.id, false);
+                    member.replica.onPeerGreeting(peer.id, handshake.apply(peer.replica.settings()));
+                    member.replica.onPeerConnection(peer.id, true);
+                }
+            }
+        }
+    }
+
+    void await(final String what, final BooleanSupplier condition) {
+        for (int i = 0; !condition.getAsBoolean(); i++) {
+            assertTrue(i < MAX_ITERATIONS, () -> "waited in vain for " + what);
+            run(1);
+        }
+    }
+
+    /** Runs one iteration per millisecond on each member that is not paused. */
+    void run(final int ms) {
+        for (int i = 0; i < ms; i++) {
+            wallMs++;
+            members.stream().filter(each -> !each.isPaused).forEach(Member::iterate);
+        }
+    }
+
+    final class Member implements PeerTransport {
+        final int id;
+        ReplicaLog log;
+        Replica replica;
+        /** A connection that is opened at each start. */
+        ReplicaClient client;
+        /** Also stops the member's monotonic clock, as when its machine is suspended. */
+        boolean isPaused;
+
+        private final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
+        private final Set<Member> reachable = new HashSet<>();
+        private final Queue<Frame> inbox = new ArrayDeque<>();
+        private int claimedFor;
+        private long nowNs;
+
+        private Member(final int id) {
+            this.id = id;
+            restart();
+        }
+
+        /** Starts from the member's files. It must be cut off. */
+        void restart() {
+            final NodeIdentity identity = new NodeIdentity(id, membership);
+            final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
+            stream.reopen(recovered);
+            log = new ReplicaLog(stream, recovered, identity);
+            final ReplicaConfig config = new ReplicaConfig(
+                    id,
+                    membership,
+                    new FakeAddresses(),
+                    HEARTBEAT_NS,
+                    6 * HEARTBEAT_NS,
+                    12 * HEARTBEAT_NS,
+                    MAX_ENTRY_BYTES,
+                    Level.NEWEST,
+                    LEVEL_PROBATION_MS * MS,
+                    ReplicaConfig.Retained.ALL,
+                    id,
+                    id,
+                    "test",
+                    "fsync");
+            final NoEnvironment environment = new NoEnvironment(true, new FakeDisk(), new ArrayList<>(), LIMITS);
+            replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
+            client = new ReplicaClient(replica, () -> run(1));
+        }
+
+        String ask(final String... requests) {
+            return client.ask(requests);
+        }
+
+        /** Sends WRITER, and returns the start of an append by that writer, up to the sequence number. */
+        String register() {
+            final String reply = ask("WRITER");
+            assertTrue(reply.matches("\\*2 :\\d+ :0"), reply);
+            return "APPENDONCE " + reply.split(" :", -1)[1] + " ";
+        }
+
+        private void iterate() {
+            nowNs += MS;
+            replica.time(nowNs, wallMs);
+            while (!inbox.isEmpty()) {
+                final Frame frame = inbox.remove();
+                if (reachable.contains(frame.from())) {
+                    final UnsafeBuffer buffer = new UnsafeBuffer(frame.bytes());
+                    final int length = reader.frameLength(buffer, 0, buffer.capacity());
+                    replica.onPeerMessage(frame.from().id, reader.message(buffer, 0, length));
+                }
+            }
+            client.offer();
+            replica.fireTimers();
+            replica.sendPending();
+            final long seq = replica.lastRecordSeq();
+            stream.flushed(seq);
+            replica.onDurable(seq, seq);
+            replica.answerClients();
+        }
+
+        @Override
+        public MutableDirectBuffer claim(final int member, final int maxLength) {
+            claimedFor = member;
+            return claimed;
+        }
+
+        @Override
+        public int claimedOffset() {
+            return 0;
+        }
+
+        @Override
+        public void commit(final int length) {
+            if (length > 0) {
+                members.get(claimedFor - 1).inbox.add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length)));
+            }
+        }
+    }
+}
