@@ -47,6 +47,19 @@ final class Page {
         return shortAt(rowOffset(slot) + Short.BYTES);
     }
 
+    /** A key's first eight bytes, padded with zeros. Different prefixes have the same unsigned order as their keys. */
+    static long prefix(final byte[] key, final int offset, final int length) {
+        long prefix = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            prefix = (prefix << Byte.SIZE) | (i < length ? Byte.toUnsignedInt(key[offset + i]) : 0);
+        }
+        return prefix;
+    }
+
+    long firstPrefix() {
+        return prefix(bytes, keyOffset(0), keyLength(0));
+    }
+
     /** Compares a row's key with the first {@code length} bytes of {@code key}. */
     int compare(final int slot, final byte[] key, final int length) {
         final int row = rowOffset(slot);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 
 /**
  * Maps keys to values, both byte strings, in the keys' unsigned order. A key's first byte is the row's type. Rows are
@@ -13,6 +14,8 @@ import org.agrona.DirectBuffer;
 public final class RowMap {
     /** None is empty. */
     private final List<Page> pages = new ArrayList<>();
+    /** The {@link Page#prefix} of each page's first key, so that a search touches only the page that it ends in. */
+    private final LongArrayList prefixes = new LongArrayList();
 
     private final int[] countsByType = new int[256];
     private final byte[] key = new byte[TableEntry.MAX_ROW_BYTES];
@@ -60,11 +63,13 @@ public final class RowMap {
     private int pageOf(final DirectBuffer source, final int offset, final int length) {
         source.getBytes(offset, key, 0, length);
         keyLength = length;
+        final long prefix = Page.prefix(key, 0, length);
         int low = 1;
         int high = pages.size() - 1;
         while (low <= high) {
             final int middle = (low + high) >>> 1;
-            if (pages.get(middle).compare(0, key, length) <= 0) {
+            final int order = Long.compareUnsigned(prefixes.getLong(middle), prefix);
+            if (order < 0 || (order == 0 && pages.get(middle).compare(0, key, length) <= 0)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -99,17 +104,20 @@ public final class RowMap {
     private void insert(final DirectBuffer source, final int offset, final int length, final int valueLength) {
         if (pages.isEmpty()) {
             pages.add(new Page());
+            prefixes.addLong(0);
         }
         final int rowBytes = Page.ROW_OVERHEAD + length + valueLength;
-        final int number = pageOf(source, offset, length);
-        Page page = pages.get(number);
-        if (page.usedBytes() + rowBytes > Page.BYTES) {
+        int number = pageOf(source, offset, length);
+        if (pages.get(number).usedBytes() + rowBytes > Page.BYTES) {
             final Page upper = new Page();
-            page.moveTo(upper, page.middleSlot());
+            pages.get(number).moveTo(upper, pages.get(number).middleSlot());
             pages.add(number + 1, upper);
-            page = upper.compare(0, key, length) < 0 ? upper : page;
+            prefixes.addLong(number + 1, upper.firstPrefix());
+            number += upper.compare(0, key, length) < 0 ? 1 : 0;
         }
+        final Page page = pages.get(number);
         page.insert(-page.search(key, length) - 1, source, offset, length, valueLength);
+        prefixes.setLong(number, page.firstPrefix());
         countsByType[Byte.toUnsignedInt(key[0])]++;
         bytes += rowBytes;
     }
@@ -120,8 +128,11 @@ public final class RowMap {
         final Page page = pages.get(row.page);
         page.remove(row.slot);
         if (page.count() == 0) {
-            pages.remove(row.page);
-        } else if (!mergeWithNext(row.page)) {
+            removePage(row.page);
+            return;
+        }
+        prefixes.setLong(row.page, page.firstPrefix());
+        if (!mergeWithNext(row.page)) {
             mergeWithNext(row.page - 1);
         }
     }
@@ -132,12 +143,18 @@ public final class RowMap {
                 || pages.get(page).usedBytes() + pages.get(page + 1).usedBytes() > Page.BYTES / 2) {
             return false;
         }
-        pages.remove(page + 1).moveTo(pages.get(page), 0);
+        removePage(page + 1).moveTo(pages.get(page), 0);
         return true;
+    }
+
+    private Page removePage(final int page) {
+        prefixes.removeAt(page);
+        return pages.remove(page);
     }
 
     void clear() {
         pages.clear();
+        prefixes.clear();
         Arrays.fill(countsByType, 0);
         bytes = 0;
         version++;

@@ -11,7 +11,8 @@ class LevelProbationTest {
     void clusterThatAnOlderVersionCallsNewWaitsBeforeItRaisesTheLevel() {
         final int older = Level.NEWEST - 1;
         final ScriptedCluster cluster = new ScriptedCluster(
-                3, own -> new MemberSettings(own.blank(), own.electionTimeoutNs(), older, older, true, own.retention()));
+                3,
+                own -> new MemberSettings(own.blank(), own.electionTimeoutNs(), older, older, true, own.retention()));
 
         cluster.connect(cluster.members); // Now all report the newest version.
         cluster.run(ScriptedCluster.LEVEL_PROBATION_MS - 1);

@@ -62,11 +62,16 @@ final class ScriptedCluster {
     /** Waits until one of these members leads. */
     Member leader(final List<Member> among) {
         await("an election", () -> among.stream().anyMatch(each -> each.replica.isLeader()));
-        return among.stream().filter(each -> each.replica.isLeader()).findFirst().orElseThrow();
+        return among.stream()
+                .filter(each -> each.replica.isLeader())
+                .findFirst()
+                .orElseThrow();
     }
 
     List<Member> except(final Member... excluded) {
-        return members.stream().filter(each -> !List.of(excluded).contains(each)).toList();
+        return members.stream()
+                .filter(each -> !List.of(excluded).contains(each))
+                .toList();
     }
 
     /** Silently drops all frames between these members and the others, including those in flight. */
