@@ -41,7 +41,8 @@ class RowMapTest {
     }
 
     private void change(final SplittableRandom random, final int largePercent, final boolean deletes) {
-        final String any = text(random, 1 + random.nextInt(6));
+        // Half of the keys share a prefix that is longer than the one in the page directory.
+        final String any = (random.nextBoolean() ? "same prefix" : "") + text(random, 1 + random.nextInt(6));
         final String near = model.ceilingKey(any);
         final String key = near != null && (deletes || random.nextInt(4) == 0) ? near : any;
         final String old = model.get(key);
