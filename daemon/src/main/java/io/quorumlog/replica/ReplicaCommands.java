@@ -98,7 +98,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public boolean knowsWhatIsCommitted() {
-        return raft.role() == RoleKind.LEADER && log.termAt(raft.commitIndex()) == raft.term();
+        return raft.hasCommittedInCurrentTerm();
     }
 
     @Override

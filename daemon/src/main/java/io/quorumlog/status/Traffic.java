@@ -6,10 +6,6 @@ public final class Traffic {
     private long reads;
     private final ErrorCounts errors = new ErrorCounts();
 
-    public void countAppend() {
-        appends++;
-    }
-
     public void countAppends(final int count) {
         appends += count;
     }

@@ -103,7 +103,7 @@ public final class AppendCommands {
                 switch (slot.fate(context)) {
                     case COMMITTED -> {
                         replies.integer(slot.number());
-                        context.node().traffic().countAppend();
+                        context.node().traffic().countAppends(1);
                     }
                     case REPLACED -> replies.notLeader(context.log());
                     case TRIMMED ->

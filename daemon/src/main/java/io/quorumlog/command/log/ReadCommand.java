@@ -58,23 +58,16 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     public static Outcome read(final Request request, final CommandContext context) {
-        final ReadOptions options = context.node().readOptions();
-        final String error = options.parse(request);
-        if (error != null) {
-            return context.fail(error);
-        }
-        if (options.isFresh() && !context.isFresh()) {
-            return context.awaitFresh();
-        }
-        final ReadCommand command = of(context);
-        command.startRead(options, context.arrivedNs());
-        return context.continueWith(command);
+        return start(request, false, context);
     }
 
     public static Outcome tail(final Request request, final CommandContext context) {
-        if (request.argumentCount() > 2 && !ReadOptions.isFresh(request, 2)) {
-            return context.fail(Errors.wrongNumberOfArguments(Command.TAIL));
-        }
+        return request.argumentCount() > 2 && !ReadOptions.isFresh(request, 2)
+                ? context.fail(Errors.wrongNumberOfArguments(Command.TAIL))
+                : start(request, true, context);
+    }
+
+    private static Outcome start(final Request request, final boolean isTail, final CommandContext context) {
         final ReadOptions options = context.node().readOptions();
         final String error = options.parse(request);
         if (error != null) {
@@ -84,7 +77,11 @@ public final class ReadCommand implements ActiveCommand {
             return context.awaitFresh();
         }
         final ReadCommand command = of(context);
-        command.startTail(options);
+        if (isTail) {
+            command.startTail(options);
+        } else {
+            command.startRead(options, context.arrivedNs());
+        }
         return context.continueWith(command);
     }
 
