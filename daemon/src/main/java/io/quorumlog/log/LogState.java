@@ -253,7 +253,7 @@ public final class LogState {
     }
 
     /** The index below which files may be deleted: their entries are trimmed, and the table does not need them. */
-    long releasedBefore() {
+    public long releasedBefore() {
         final long start = checkpoint().value();
         return start == 0
                 ? trimmedBefore().value()

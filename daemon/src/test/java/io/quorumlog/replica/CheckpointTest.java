@@ -1,15 +1,41 @@
 package io.quorumlog.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the table's checkpoints are written, how long their files are kept, and how they are loaded. */
 class CheckpointTest {
+    @Test
+    void missingTrimmedFileIsDamageIfTheCheckpointStartsInIt() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final Member member = cluster.leader(cluster.members);
+        for (int i = 0; i < 100; i++) {
+            member.register();
+        }
+        cluster.run(500);
+        final int file = member.log.newestFile();
+        while (member.log.newestFile() == file) {
+            member.ask("APPEND " + "x".repeat(ScriptedCluster.FILE_BYTES / 16));
+        }
+        member.ask("TRIM " + (member.log.lastIndex() + 1));
+        cluster.cutOff(member);
+        cluster.run(1000);
+        assertTrue(member.ask("STATUS").contains(" kept_for:checkpoint "));
+
+        IntStream.of(member.stream.fileNumbers()).filter(each -> each <= file).forEach(member.stream::deleteFile);
+
+        final DamagedLogException damage = assertThrows(DamagedLogException.class, member::restart);
+        assertTrue(damage.getMessage().contains("the start of the log is lost"), damage.getMessage());
+    }
+
     @Test
     void trimmedFilesAreKeptUntilANewerCheckpointIsCommitted() {
         final ScriptedCluster cluster = new ScriptedCluster(3);

@@ -127,7 +127,7 @@ final class ScriptedCluster {
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
         boolean isPaused;
 
-        private final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
+        final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
         private int claimedFor;

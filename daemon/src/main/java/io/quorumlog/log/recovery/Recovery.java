@@ -219,18 +219,18 @@ public final class Recovery {
     }
 
     /**
-     * Whether the log itself shows that the entries before its first file are trimmed. If its tail was lost, the trim
-     * entry may have been in that tail.
+     * Whether the log itself shows that the entries before its first file are below an index up to which it was trimmed.
+     * If its tail was lost, the trim entry may have been in that tail.
      */
-    private boolean isPrefixTrimmed() {
+    private boolean isPrefixBelow(final long index) {
         final LogState state = replay.state();
-        return replay.isPriorStateKnown()
-                && (isCut || state.hasLostEntries() || state.trimmedBefore().value() > state.baseIndex());
+        return replay.isPriorStateKnown() && (isCut || state.hasLostEntries() || index > state.baseIndex());
     }
 
-    /** Like {@link #isPrefixTrimmed()}, for a damaged log, where the trim entry may come after the damage. */
+    /** Whether the entries before a damaged log's first file are trimmed. The trim entry may come after the damage. */
     private boolean isPrefixTrimmed(final long damage) {
-        if (!replay.isPriorStateKnown() || isPrefixTrimmed()) {
+        if (!replay.isPriorStateKnown()
+                || isPrefixBelow(replay.state().trimmedBefore().value())) {
             return replay.isPriorStateKnown();
         }
         for (final int number : numbers) {
@@ -300,7 +300,8 @@ public final class Recovery {
         if (replay.isInBatch()) {
             return withoutTornBatch();
         }
-        if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixTrimmed()) {
+        // Trimmed entries are needed too if the table's checkpoint starts among them.
+        if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixBelow(state.releasedBefore())) {
             throw replay.missingPrefix(numbers[0], 0, state.baseIndex());
         }
         final int trimmed = isVerification ? 0 : state.dropTrimmed();
