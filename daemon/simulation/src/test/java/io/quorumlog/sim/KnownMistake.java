@@ -34,7 +34,7 @@ interface KnownMistake {
 
     /** What a search adds to its seeds, so that it runs those with writers if the mistake needs them. */
     default long seedOffset() {
-        return WriterPlan.hasWriters(firstSeed()) ? WriterPlan.BLOCK : 0;
+        return WriterPlan.hasWriters(firstSeed()) ? firstSeed() - firstSeed() % WriterPlan.BLOCK : 0;
     }
 
     /** As it is named among the others. */

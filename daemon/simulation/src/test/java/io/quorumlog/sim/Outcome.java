@@ -92,6 +92,8 @@ enum Outcome {
     NUMBER_SKIPPED,
     /** The record of what became of a number was deleted. */
     NUMBER_TRIMMED,
+    /** A writer sent a new number to a member that had refused an earlier one, and was then elected. */
+    BURST_CONTINUED_AFTER_ELECTION,
     /** A named writer continued after its predecessor's last number. */
     WRITER_RESUMED,
     WRITER_REPLACED,

@@ -46,6 +46,11 @@ final class SimCaller implements SimConnection.Client {
         return connection != null;
     }
 
+    /** The member that it is connected to. */
+    int member() {
+        return connection.member();
+    }
+
     int anyMember() {
         return 1 + random.below(simulation.plan().members);
     }

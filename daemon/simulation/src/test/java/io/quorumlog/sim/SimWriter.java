@@ -1,11 +1,13 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.ClientRequest;
 import io.quorumlog.sim.invariant.WriterIds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A client that appends exactly once. It repeats all unsettled requests in order, on the same connection or a new one, or
@@ -15,6 +17,7 @@ final class SimWriter {
     private static final long NONE = 0;
     private static final int NAMES = 4;
     private static final long HEALED_STEP_NS = 10_000_000;
+    private static final int LINGER_TIMEOUTS = 4;
 
     private final Simulation simulation;
     private final WriterPlan plan;
@@ -31,6 +34,8 @@ final class SimWriter {
     private long previousWriter = NONE;
     private long lastSeq;
     private boolean mustRepeat;
+    /** Until then it acts as if it had not read a refusal yet; 0 if it does not. */
+    private long lingersUntilNs;
 
     SimWriter(final Simulation simulation, final int id, final SimRandom random) {
         this.simulation = simulation;
@@ -52,10 +57,16 @@ final class SimWriter {
                 .after(random.waitNs(isHealed ? HEALED_STEP_NS : simulation.plan().requestMeanNs), this::step);
         if (!caller.checkConnection()) {
             mustRepeat = true;
+            lingersUntilNs = 0;
             if (!caller.connectToLeader()) {
                 return;
             }
         }
+        if (!isHealed && simulation.queue().nowNs() < lingersUntilNs) {
+            continueIfElected();
+            return;
+        }
+        lingersUntilNs = 0;
         if (mustRepeat && caller.isIdle()) {
             mustRepeat = false;
             unsettled.forEach(this::repeat);
@@ -92,10 +103,7 @@ final class SimWriter {
             repeat(unsettled.get(0));
         } else {
             for (int i = random.percent(25) ? plan.burst() : 1; i > 0 && unsettled.size() < plan.burst(); i--) {
-                final Appends appends = new Appends(simulation, random, writer, lastSeq);
-                lastSeq = appends.lastNumbered().seq();
-                unsettled.add(appends);
-                append(appends);
+                appendNext();
             }
             if (simulation.plan().reconnectMeanNs > 0 && random.percent(10) && simulation.happens(Fault.RECONNECT)) {
                 caller.hangUp();
@@ -150,6 +158,37 @@ final class SimWriter {
     }
 
     // Appends.
+
+    private void appendNext() {
+        final Appends appends = new Appends(simulation, random, writer, lastSeq);
+        lastSeq = appends.lastNumbered().seq();
+        unsettled.add(appends);
+        append(appends);
+    }
+
+    /** The rest of a burst reaches the member after its election, before the refused numbers are repeated. */
+    private void continueIfElected() {
+        final SimNode node = simulation.node(caller.member());
+        if (node.isUp() && node.role() == RoleKind.LEADER) {
+            lingersUntilNs = 0;
+            simulation.reached(Outcome.BURST_CONTINUED_AFTER_ELECTION);
+            appendNext();
+        }
+    }
+
+    /** Whether it stays on its connection after this refusal, and repeats nothing for a while. */
+    private boolean lingers(final Reply.Failure failure) {
+        if (!plan.failovers()
+                || simulation.isHealed()
+                || !Set.of("NOTLEADER", "NOLEADER").contains(failure.code())) {
+            return false;
+        }
+        final SimNode node = simulation.node(caller.member());
+        if (lingersUntilNs == 0 && node.isUp() && node.role() != RoleKind.LEADER && random.percent(50)) {
+            lingersUntilNs = simulation.queue().nowNs() + LINGER_TIMEOUTS * simulation.plan().electionTimeoutNs;
+        }
+        return lingersUntilNs != 0;
+    }
 
     private void sendPlainBatch() {
         final Appends batch = new Appends(simulation, random, NONE, 0);
@@ -231,7 +270,7 @@ final class SimWriter {
                 mustRepeat = true;
                 if (failure.text().startsWith("EXECABORT transactions are not supported")) {
                     caller.tryAnotherMember(); // This one has not learned the level yet.
-                } else if (!caller.redirect(failure)) {
+                } else if (!lingers(failure) && !caller.redirect(failure)) {
                     throw new AssertionError(appends + " is told " + failure.text());
                 }
             }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class Simulate implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final long SEEDS = 2 * WriterPlan.BLOCK;
+    private static final long SEEDS = WriterPlan.FAILOVER_BLOCK + WriterPlan.FAILOVER_SEEDS;
     /** As many as the rarest defect takes. */
     static final long SEEDS_A_DEFECT = 1_000;
 

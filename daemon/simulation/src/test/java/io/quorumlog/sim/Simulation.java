@@ -89,13 +89,16 @@ final class Simulation {
         for (int i = 0; i < clients.length; i++) {
             clients[i] = new SimClient(this, i + 1, random.split());
         }
-        writerPlan = WriterPlan.hasWriters(seed) ? WriterPlan.draw(random.split()) : WriterPlan.NONE;
+        writerPlan = WriterPlan.hasWriters(seed) ? WriterPlan.draw(seed, random.split()) : WriterPlan.NONE;
         int id = clients.length;
         while (writers.size() < writerPlan.writers()) {
             writers.add(new SimWriter(this, ++id, random.split()));
         }
         while (freshReaders.size() < writerPlan.freshReaders()) {
             freshReaders.add(new SimFreshReader(this, ++id, random.split()));
+        }
+        if (writerPlan.failovers()) {
+            queue.at(0, new SimFailovers(this, ++id, random.split())::step);
         }
     }
 

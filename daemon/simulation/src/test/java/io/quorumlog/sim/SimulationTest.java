@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
     private static final long DEFAULT_SEEDS = 1_000;
     private static final long WRITER_SEEDS = 100;
+    private static final long FAILOVER_SEEDS = 30;
     private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
@@ -19,6 +20,7 @@ class SimulationTest {
     void allInvariantsHoldWhateverHappens() {
         final Tally tally = run(1, DEFAULT_SEEDS);
         tally.add(run(WriterPlan.BLOCK + 1, WriterPlan.BLOCK + WRITER_SEEDS));
+        tally.add(run(WriterPlan.FAILOVER_BLOCK + 1, WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
@@ -45,6 +47,8 @@ class SimulationTest {
             assertEquals(traceHash(seed), traceHash(seed), "seed " + seed);
             final long withWriters = WriterPlan.BLOCK + seed;
             assertEquals(traceHash(withWriters), traceHash(withWriters), "seed " + withWriters);
+            final long withFailovers = WriterPlan.FAILOVER_BLOCK + seed;
+            assertEquals(traceHash(withFailovers), traceHash(withFailovers), "seed " + withFailovers);
         }
         assertNotEquals(traceHash(1), traceHash(2));
     }

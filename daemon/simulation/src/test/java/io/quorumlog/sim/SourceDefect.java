@@ -352,6 +352,15 @@ enum SourceDefect implements KnownMistake {
             "table/Checkpointer.java",
             "if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {",
             "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) " + "{"),
+    TRIM_THAT_DELETES_THE_CHECKPOINT(
+            "45",
+            "trimmed files are deleted although the last checkpoint starts in them",
+            WriterPlan.FAILOVER_BLOCK + 16,
+            100,
+            Set.of("CheckpointIsKept"),
+            "log/LogState.java",
+            "return start == 0",
+            "return true"),
     SKIPPED_THAT_IS_TOLD_BEFORE_IT_IS_COMMITTED(
             "46",
             "SKIPPED, EXPIRED and other replies from the table are sent before the entries that they rest "
@@ -404,6 +413,15 @@ enum SourceDefect implements KnownMistake {
             "writer/Writers.java",
             "== writer;",
             ">= writer;"),
+    BURST_THAT_CONTINUES_AFTER_A_REFUSAL(
+            "48",
+            "a member refuses a number, is elected, and accepts the next one from the same connection",
+            WriterPlan.FAILOVER_BLOCK + 1,
+            100,
+            Set.of("WriterKeepsOrder"),
+            "command/writer/WriterChecks.java",
+            "if (earlier == 0) {",
+            "if (true) {"),
     FRAME_THAT_SPLITS_A_BATCH(
             "49",
             "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach " + "it",
@@ -430,7 +448,16 @@ enum SourceDefect implements KnownMistake {
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "replica/FreshReads.java",
             "raft.commitIndex() >= answeredIndex",
-            "true");
+            "true"),
+    FRESH_READ_THAT_IS_NOT_CONFIRMED(
+            "50",
+            "a leader gives its commit index to a fresh read before a majority has confirmed that it leads",
+            WriterPlan.FAILOVER_BLOCK + 1,
+            100,
+            Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
+            "replica/FreshReads.java",
+            "confirmed >= request.round",
+            "request.index != 0");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -11,21 +11,39 @@ import io.quorumlog.table.TableLimits;
  * @param restartPercent of a writer's steps, in which it forgets its requests and registers again
  * @param burst requests that a writer has in flight at most
  * @param limits so small that checkpoints, loads and searches take several iterations, and writers are evicted
+ * @param failovers whether {@link SimFailovers} runs, and refused writers wait for their member to be elected
  */
-record WriterPlan(int writers, int freshReaders, int namedPercent, int restartPercent, int burst, TableLimits limits) {
+record WriterPlan(
+        int writers,
+        int freshReaders,
+        int namedPercent,
+        int restartPercent,
+        int burst,
+        TableLimits limits,
+        boolean failovers) {
     /** The size of a block, and the first seed with writers. */
     static final long BLOCK = 10_000;
 
-    static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT);
+    /** The first seed of a shorter block that has writers and failovers. */
+    static final long FAILOVER_BLOCK = 2 * BLOCK;
+
+    static final long FAILOVER_SEEDS = 1_000;
+
+    static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
-        return seed / BLOCK % 2 != 0;
+        return seed / BLOCK % 2 != 0 || hasFailovers(seed);
     }
 
-    static WriterPlan draw(final SimRandom random) {
+    private static boolean hasFailovers(final long seed) {
+        return seed >= FAILOVER_BLOCK && seed < FAILOVER_BLOCK + FAILOVER_SEEDS;
+    }
+
+    static WriterPlan draw(final long seed, final SimRandom random) {
+        final boolean failovers = hasFailovers(seed);
         return new WriterPlan(
                 (int) random.between(1, 4),
-                random.below(3),
+                random.below(3) + (failovers ? 1 : 0),
                 (int) random.between(0, 100),
                 random.percent(70) ? (int) random.between(1, 6) : 0,
                 (int) random.betweenByMagnitude(1, 16),
@@ -34,6 +52,7 @@ record WriterPlan(int writers, int freshReaders, int namedPercent, int restartPe
                         (int) random.betweenByMagnitude(40, 4_000),
                         (int) random.between(1, 2),
                         (int) random.between(2, 6),
-                        (int) random.between(2, 3)));
+                        (int) random.between(2, 3)),
+                failovers);
     }
 }

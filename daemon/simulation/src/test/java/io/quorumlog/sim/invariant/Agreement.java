@@ -16,6 +16,11 @@ final class Agreement {
         return entry.kind() == RecordKind.TRIM ? payload(entry).getLong() : 1;
     }
 
+    /** The index at which the checkpoint that this CHECKPOINT entry ends began. */
+    static long checkpointStart(final ObservedEntry entry) {
+        return payload(entry).getLong();
+    }
+
     /** The level to which it raises the cluster; the first one if it doesn't. */
     static int level(final ObservedEntry entry) {
         final ByteBuffer payload = payload(entry);

@@ -62,6 +62,7 @@ public final class Invariants {
             new ReadsSeeWhatWasTold(committed),
             new HistoryIsLinearizable(committed),
             new BatchIsWhole(),
+            new CheckpointIsKept(),
             tables,
             writers,
         };
