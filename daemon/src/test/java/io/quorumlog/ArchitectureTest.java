@@ -23,6 +23,7 @@ final class ArchitectureTest {
         "io.quorumlog.raft..",
         "io.quorumlog.log..",
         "io.quorumlog.state..",
+        "io.quorumlog.membership..",
         "io.quorumlog.table..",
         "io.quorumlog.writer..",
         "io.quorumlog.session..",

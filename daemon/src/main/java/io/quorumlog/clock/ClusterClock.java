@@ -35,10 +35,10 @@ public final class ClusterClock {
     private static final int ENOUGH = 2;
 
     private final int memberId;
-    private final Peer[] peers;
+    private Peer[] peers;
     private final PeerTransport transport;
     private final ClockReading message = new ClockReading();
-    private final ClockComparison comparison;
+    private ClockComparison comparison;
 
     private boolean hasBegun;
     private long nowNs;
@@ -83,6 +83,24 @@ public final class ClusterClock {
         this.transport = transport;
         peers = Arrays.stream(peerIds).mapToObj(Peer::new).toArray(Peer[]::new);
         comparison = new ClockComparison(peers.length);
+    }
+
+    /** Follows a membership change. What is known about the members that stay is kept. */
+    public void setPeers(final int[] peerIds) {
+        final Peer[] old = peers;
+        peers = Arrays.stream(peerIds)
+                .mapToObj(id -> Arrays.stream(old)
+                        .filter(peer -> peer.id == id)
+                        .findFirst()
+                        .orElseGet(() -> new Peer(id)))
+                .toArray(Peer[]::new);
+        comparison = new ClockComparison(peers.length);
+        if (isPending && !canCompare()) {
+            settle(true);
+        } else if (old.length < ENOUGH) {
+            // Nobody was asked while there were too few to compare with.
+            Arrays.stream(peers).forEach(peer -> peer.isToBeAsked = true);
+        }
     }
 
     // Time.
@@ -340,7 +358,7 @@ public final class ClusterClock {
 
     /** Whether a member's clock is known, and agrees with the time that stamps entries. */
     public boolean isRight(final int member) {
-        return agreesWithStamps(peer(member));
+        return Arrays.stream(peers).anyMatch(peer -> peer.id == member && agreesWithStamps(peer));
     }
 
     /** Whether there are members enough to compare with, be they there or not. */

@@ -2,6 +2,8 @@ package io.quorumlog.command;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
@@ -29,6 +31,9 @@ public interface ReplicatedLog {
     Proposer proposer();
 
     Writers writers();
+
+    /** Tries to change the members. Only for a leader. */
+    ChangeResult changeMembers(ChangeRequest request);
 
     /** False while this node leads and answers {@link #NOT_NOW}; true otherwise. */
     boolean acceptsAppends();

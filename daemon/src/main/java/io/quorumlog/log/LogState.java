@@ -3,6 +3,7 @@ package io.quorumlog.log;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.IndexList;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.TermIndex;
 import io.quorumlog.state.CheckpointStart;
 import io.quorumlog.state.ClusterIdentity;
@@ -327,5 +328,16 @@ public final class LogState {
     /** Like {@link #cluster()}, but null until its entry is committed. */
     public ClusterIdentity committedCluster() {
         return machine.cluster().committed();
+    }
+
+    /** The newest membership, committed or not: the founders if there is no {@code MEMBERS} entry; null if the log is empty. */
+    public Membership membership() {
+        final Membership changed = machine.membership().latest();
+        return changed != null || cluster() == null ? changed : cluster().membership();
+    }
+
+    /** The newest membership change that is known to be committed, or null if there is none. */
+    public Membership settledMembership() {
+        return machine.membership().settled();
     }
 }

@@ -449,7 +449,7 @@ final class RecordWriter {
         final byte version = switch (kind) {
             case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
             case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
-            default -> isInBatch ? (byte) Level.WRITERS : RecordKind.version(kind);
+            default -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, RecordKind.version(kind));
         };
         final short flags = isInBatch ? LogRecord.MORE : 0;
         LogRecord.encodeHeader(

@@ -603,6 +603,16 @@ public final class ReplicaLog implements RaftLog {
         return state.cluster() == null ? 0 : state.cluster().low();
     }
 
+    @Override
+    public Membership membership() {
+        return state.membership();
+    }
+
+    /** The newest membership change that is known to be committed, or null if there is none. */
+    public Membership settledMembership() {
+        return state.settledMembership();
+    }
+
     /** Returns the members named by the {@code CLUSTER} entry, or null if there is none. */
     public Membership clusterMembers() {
         return state.cluster() == null ? null : state.cluster().membership();

@@ -18,7 +18,7 @@ public final class CommitTimes {
     private final long[] lastIndexes = new long[TURNS]; // of the entries that were appended by the end of the turn
     private final long[] appendedNs = new long[TURNS];
     private final Mark commit = new Mark();
-    private final Mark[] followers;
+    private Mark[] followers;
     private long turns; // turn n is at n & MASK
     private long lastIndex;
     private long term; // 0: never led
@@ -50,6 +50,22 @@ public final class CommitTimes {
             turns++;
         }
         lastIndexes[(int) (turns - 1) & MASK] = index;
+    }
+
+    /** Follows a membership change, given each member's previous position, or -1 if it is new. */
+    public void reorder(final int[] previous) {
+        final Mark[] old = followers;
+        followers = new Mark[previous.length];
+        for (int i = 0; i < previous.length; i++) {
+            followers[i] = previous[i] < 0 ? newFollower() : old[previous[i]];
+        }
+    }
+
+    private Mark newFollower() {
+        final Mark follower = new Mark();
+        follower.begin(lastIndex);
+        follower.turn = Math.max(0, turns - 1);
+        return follower;
     }
 
     private void begin(final long inTerm, final long index) {

@@ -95,7 +95,7 @@ public final class EventLoop implements AutoCloseable {
             throws IOException {
         final NetMemory memory =
                 NetMemory.of(settings, NetMemory.allowedBytes(settings.tls().context() != null));
-        final NetDescriptors descriptors = NetDescriptors.of(settings.peers().size());
+        final NetDescriptors descriptors = NetDescriptors.of(memory.maxPeers());
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
         this.statsRequests = new StatsRequests(nanoClock, this::wakeUp);
@@ -105,10 +105,7 @@ public final class EventLoop implements AutoCloseable {
                 0, MAX_HELPERS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), EventLoop::helperThread);
         this.links = new PeerLinks(
                 settings, memory, descriptors.unidentifiedPeers(), selector, writes, helpers, this::wakeUp);
-        this.clusterClock = new ClusterClock(
-                settings.nodeId(),
-                settings.peers().stream().mapToInt(NetSettings.Peer::id).toArray(),
-                links);
+        this.clusterClock = new ClusterClock(settings.nodeId(), settings.peerIds(), links);
         final DeadClientDetector deadClientDetector = new DeadClientDetector(
                 new SocketTable(), ports.clientPort(), helpers, nanoClock::nanoTime, this::wakeUp);
         this.clients = new ClientConnections(selector, writes, memory, deadClientDetector, nanoClock);
@@ -158,6 +155,11 @@ public final class EventLoop implements AutoCloseable {
     /** Returns the transport through which the replica sends to the other members. */
     public PeerTransport peerTransport() {
         return links;
+    }
+
+    /** Returns the number of peer connections for which there is memory. */
+    public int maxPeers() {
+        return links.maxPeers();
     }
 
     /** Attaches the replica and the flusher. Must be called once, before the first iteration. */

@@ -146,8 +146,7 @@ final class Node {
         assembly.checkTraceWritable();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
-        final NodeIdentity identity =
-                new NodeIdentity(config.nodeId(), config.cluster().membership());
+        final NodeIdentity identity = new NodeIdentity(config.nodeId(), config.membership());
         try (ListeningPorts ports = listeners.open(bindAddress);
                 EventLoop events = assembly.newLoop(bindAddress, ports)) {
             listeners.openHttp(bindAddress, events, metrics);

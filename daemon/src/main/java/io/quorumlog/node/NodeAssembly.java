@@ -6,7 +6,6 @@ import io.quorumlog.net.Flusher;
 import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsSettings;
-import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.monitor.NodeMetrics;
@@ -121,8 +120,7 @@ final class NodeAssembly {
     private NetSettings netSettings(final InetAddress bindAddress) {
         return new NetSettings(
                 config.nodeId(),
-                config.cluster().membership(),
-                this::peer,
+                config.membership(),
                 bindAddress,
                 config.isBindExplicit() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
@@ -132,15 +130,10 @@ final class NodeAssembly {
                 tls);
     }
 
-    private NetSettings.Peer peer(final int id) {
-        final HostPort address = config.cluster().member(id).peer();
-        return new NetSettings.Peer(id, address.host(), address.port());
-    }
-
     private ReplicaConfig replicaConfig(final SecureRandom random) {
         return new ReplicaConfig(
                 config.nodeId(),
-                config.cluster().membership(),
+                config.membership(),
                 config.cluster(),
                 TimeUnit.MILLISECONDS.toNanos(config.heartbeatMs()),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),

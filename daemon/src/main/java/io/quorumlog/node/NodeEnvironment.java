@@ -50,6 +50,11 @@ record NodeEnvironment(
     }
 
     @Override
+    public int maxPeers() {
+        return events.maxPeers();
+    }
+
+    @Override
     public long clientConnections() {
         return events.clientConnections();
     }

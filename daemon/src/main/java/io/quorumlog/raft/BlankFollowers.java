@@ -13,10 +13,14 @@ final class BlankFollowers {
         this.raft = raft;
         this.leader = leader;
         this.progress = progress;
-        followers = new BlankFollower[raft.members().size()];
-        for (int slot = 0; slot < followers.length; slot++) {
-            followers[slot] = new BlankFollower(raft.nowNs());
+        followers = new BlankFollower[MemberSlots.CAPACITY];
+        for (int slot = 0; slot < raft.members().size(); slot++) {
+            onNewPeer(slot);
         }
+    }
+
+    void onNewPeer(final int slot) {
+        followers[slot] = new BlankFollower(raft.nowNs());
     }
 
     void onBootstrap() {
@@ -25,7 +29,7 @@ final class BlankFollowers {
 
     /** After an election that all members agreed to, connected followers need no further confirmation round. */
     void confirmConnected(final long firstIndexOfTerm) {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < raft.members().size(); slot++) {
             if (progress.of(slot).isConnected()) {
                 followers[slot].confirmed(firstIndexOfTerm);
             }
@@ -39,7 +43,7 @@ final class BlankFollowers {
 
     /** Takes each blank follower one step further. */
     void advance() {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < raft.members().size(); slot++) {
             if (progress.of(slot).isBlank() && progress.isConnectedFollower(slot)) {
                 advance(slot);
             }
@@ -50,9 +54,10 @@ final class BlankFollowers {
         final BlankFollower follower = followers[slot];
         if (follower.needsRound()) {
             follower.confirmBy(leader.requestRead());
-        } else if (!follower.isConfirmed() && leader.hasCommittedInCurrentTerm()) {
+        } else if (!follower.isConfirmed() && leader.hasCommittedInCurrentTerm() && raft.isMembershipCommitted()) {
+            // Until a change is committed, the previous voters may have elected another leader.
             final boolean majoritySuffices = follower.majoritySuffices(
-                    raft.nowNs(), raft.memberTimeouts().maxCampaignNs());
+                    raft.nowNs(), raft.memberTimeouts().maxCampaignNs(raft.membership()));
             if (progress.isRoundConfirmedWithout(slot, follower.round(), majoritySuffices)) {
                 follower.confirmed(raft.commitIndex());
             }

@@ -18,6 +18,7 @@ import io.quorumlog.codec.peer.VoteRequest;
  */
 final class BlankState {
     private final RaftConfig config;
+    private final MemberSlots members;
     private final RaftLog log;
     private final Connections connections;
     private final long startedNs;
@@ -28,21 +29,25 @@ final class BlankState {
     private boolean blank;
     /** True if any member is known to have a log, which forbids bootstrapping. Matters only while blank. */
     private boolean logExists;
+    /** True if this or another log is known to have held a {@code MEMBERS} entry. */
+    private boolean haveMembersChanged;
     /** Sequence number of the record that ended the blank state; 0 if this process has not written one. */
     private long endSeq;
 
     BlankState(
             final RaftConfig config,
+            final MemberSlots members,
             final RaftLog log,
             final Connections connections,
             final boolean blank,
             final long nowNs) {
         this.config = config;
+        this.members = members;
         this.log = log;
         this.connections = connections;
         this.blank = blank;
         startedNs = nowNs;
-        others = new boolean[config.membership().size()];
+        others = new boolean[MemberSlots.CAPACITY];
         logExists = log.lastIndex() > 0;
     }
 
@@ -89,6 +94,18 @@ final class BlankState {
         return isNew;
     }
 
+    void onMembersChanged() {
+        haveMembersChanged = true;
+    }
+
+    /**
+     * A blank member relies on asking all other members. Once members have changed it cannot know who they are, so only a
+     * leader can bring it back.
+     */
+    boolean isExcludedFromElections() {
+        return blank && (haveMembersChanged || config.membership().isJoining());
+    }
+
     /** Only a blank member that knows of no log may vote for a candidate that wants to bootstrap a cluster. */
     boolean allowsVoteFor(final VoteRequest request) {
         return !isBootstrap(request) || (blank && !logExists);
@@ -110,8 +127,8 @@ final class BlankState {
      * then proves that no member has entered the new term; in an earlier term it may already have led or campaigned.
      */
     Quorum newVotes() {
-        final int size = config.membership().size();
-        return needsAllVotes() ? new Quorum(size, size) : new Quorum(size);
+        final int[] voters = members.voterSlots();
+        return needsAllVotes() ? new Quorum(voters, voters.length) : new Quorum(voters);
     }
 
     private boolean needsAllVotes() {
@@ -121,6 +138,9 @@ final class BlankState {
     boolean allowsCampaign(final long nowNs) {
         if (!blank) {
             return true;
+        }
+        if (isExcludedFromElections()) {
+            return false;
         }
         return needsAllVotes() ? connections.areAllUp() && !log.hasLostEntries() : mayBootstrap(nowNs);
     }

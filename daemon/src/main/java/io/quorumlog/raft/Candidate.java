@@ -55,6 +55,9 @@ final class Candidate extends Role {
         if (raft.nowNs() >= deadlineNs()) {
             return; // Too late: the voter may have been wiped since, and count in another term. See BlankFollower.
         }
+        if (reply.isBlank() && raft.membership().isChanged()) {
+            return; // It did not know of the change, so it may have consulted the wrong members.
+        }
         votes.vote(slot, reply.isGranted());
         inquired |= reply.isGranted() && reply.isBlank();
         if (votes.isWon()) {
@@ -67,7 +70,7 @@ final class Candidate extends Role {
     /** Whether waiting is of no use: too few of the connected members have not refused. */
     private boolean hasNoChance() {
         int possible = 0;
-        for (int slot = 0; slot < raft.members().size(); slot++) {
+        for (final int slot : raft.members().voterSlots()) {
             if (!votes.hasRefused(slot)
                     && (slot == raft.selfSlot() || raft.connections().isUp(slot))) {
                 possible++;
@@ -78,7 +81,7 @@ final class Candidate extends Role {
 
     @Override
     void onConnection(final int slot, final boolean up) {
-        if (up && asked) {
+        if (up && asked && raft.members().isVoter(slot)) {
             raft.sender().requestVote(slot, false, transfer);
         }
     }

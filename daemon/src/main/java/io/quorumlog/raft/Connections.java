@@ -2,14 +2,14 @@ package io.quorumlog.raft;
 
 /** Tracks which other members are connected. This is a hint for liveness; safety never depends on it. */
 final class Connections {
-    private final Membership members;
+    private final MemberSlots members;
     private final int self;
     private final boolean[] connected;
 
-    Connections(final RaftConfig config) {
-        members = config.membership();
-        self = config.selfSlot();
-        connected = new boolean[members.size()];
+    Connections(final MemberSlots members, final int self) {
+        this.members = members;
+        this.self = self;
+        connected = new boolean[MemberSlots.CAPACITY];
     }
 
     void set(final int slot, final boolean up) {
@@ -24,9 +24,9 @@ final class Connections {
         return firstMissingExcept(Raft.NONE) == Raft.NONE;
     }
 
-    /** Returns the ID of a disconnected member other than {@code exceptId}, or {@link Raft#NONE}. */
+    /** Returns the ID of a disconnected voter other than {@code exceptId}, or {@link Raft#NONE}. */
     int firstMissingExcept(final int exceptId) {
-        for (int slot = 0; slot < connected.length; slot++) {
+        for (final int slot : members.voterSlots()) {
             if (slot != self && members.id(slot) != exceptId && !connected[slot]) {
                 return members.id(slot);
             }

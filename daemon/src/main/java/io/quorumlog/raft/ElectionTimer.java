@@ -6,6 +6,7 @@ package io.quorumlog.raft;
  */
 final class ElectionTimer {
     private final RaftConfig config;
+    private final MemberSlots members;
     private final ElectionTimeouts timeouts;
     private final Connections connections;
     private final RaftEffects effects;
@@ -15,14 +16,16 @@ final class ElectionTimer {
 
     ElectionTimer(
             final RaftConfig config,
+            final MemberSlots members,
             final ElectionTimeouts timeouts,
             final Connections connections,
             final RaftEffects effects) {
         this.config = config;
+        this.members = members;
         this.timeouts = timeouts;
         this.connections = connections;
         this.effects = effects;
-        roundTrips = new RoundTrips(config.membership().size(), config.electionTimeoutNs());
+        roundTrips = new RoundTrips(MemberSlots.CAPACITY, config.electionTimeoutNs());
     }
 
     long deadlineNs() {
@@ -47,8 +50,8 @@ final class ElectionTimer {
      */
     long staggerNs(final int leaderId) {
         int position = 0;
-        for (int slot = 0; slot < config.selfSlot(); slot++) {
-            if (config.membership().id(slot) != leaderId) {
+        for (final int slot : members.voterSlots()) {
+            if (members.id(slot) < config.memberId() && members.id(slot) != leaderId) {
                 position++;
             }
         }
@@ -83,12 +86,16 @@ final class ElectionTimer {
     /** Estimates the network time of one campaign from the measured round trips. */
     private long campaignNs() {
         long longestNs = 0;
-        for (int slot = 0; slot < config.membership().size(); slot++) {
+        for (final int slot : members.voterSlots()) {
             if (connections.isUp(slot)) {
                 longestNs = Math.max(longestNs, roundTrips.ns(slot));
             }
         }
         return RaftLimits.CAMPAIGN_ROUND_TRIPS * Math.min(longestNs, config.electionTimeoutNs());
+    }
+
+    void onNewPeer(final int slot) {
+        roundTrips.forget(slot);
     }
 
     void onConnection(final int slot) {
@@ -105,7 +112,7 @@ final class ElectionTimer {
         roundTrips.onAnswered(slot, nowNs);
         final long fittingTimeoutNs = roundTrips.newFittingTimeoutNs(slot);
         if (fittingTimeoutNs != 0) {
-            effects.onFarMember(config.membership().id(slot), roundTrips.ns(slot), fittingTimeoutNs);
+            effects.onFarMember(members.id(slot), roundTrips.ns(slot), fittingTimeoutNs);
         }
     }
 }

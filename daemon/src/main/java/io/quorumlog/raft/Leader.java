@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
 final class Leader extends Role {
     private final Raft raft;
     private final RaftLog log;
-    private final Membership members;
+    private final MemberSlots members;
     private final int self;
     private final ProgressTracker progress;
     private final BlankFollowers blankFollowers;
@@ -90,7 +90,11 @@ final class Leader extends Role {
 
     /** The limit is higher than for clients, so that heavy load cannot block the entry that trims the log. */
     boolean acceptsControlEntries() {
-        return acceptsWithin(2 * RaftLimits.UNCOMMITTED_BYTES) && hasCommittedInCurrentTerm();
+        return hasRoomForControlEntry() && hasCommittedInCurrentTerm();
+    }
+
+    boolean hasRoomForControlEntry() {
+        return acceptsWithin(2 * RaftLimits.UNCOMMITTED_BYTES);
     }
 
     private boolean acceptsWithin(final long maxUncommittedBytes) {
@@ -147,6 +151,22 @@ final class Leader extends Role {
         return raft.commitIndex() >= firstIndexOfTerm;
     }
 
+    // Membership.
+
+    @Override
+    void onNewPeer(final int slot) {
+        progress.onNewPeer(slot);
+        blankFollowers.onNewPeer(slot);
+    }
+
+    /** Called when this leader has appended a membership change. */
+    void onMembershipChanged() {
+        progress.onVotersChanged();
+        if (abortedTargetSlot != Membership.NO_SLOT && !members.isMember(abortedTargetSlot)) {
+            abortedTargetSlot = Membership.NO_SLOT;
+        }
+    }
+
     // Reads.
 
     /** Returns the round whose replies will confirm that this member was still leader after this call. */
@@ -168,11 +188,14 @@ final class Leader extends Role {
     /** Starts a transfer. Returns null, or the reason why it cannot start. */
     String transferTo(final int target) {
         final int slot = members.slotOf(target);
-        if (slot == Membership.NO_SLOT) {
+        if (slot == Membership.NO_SLOT || !members.isMember(slot)) {
             return "member " + target + " is not in the cluster";
         }
         if (slot == self) {
             return "member " + target + " is already the leader";
+        }
+        if (!members.isVoter(slot)) {
+            return "member " + target + " is a learner";
         }
         if (transfer != null) {
             return "a transfer to member " + members.id(transfer.targetSlot()) + " is in progress";
@@ -308,7 +331,7 @@ final class Leader extends Role {
             sendRound();
         } else {
             for (int slot = 0; slot < members.size(); slot++) {
-                if (slot != self && !sendEntries(slot) && blankFollowers.needsNotice(slot)) {
+                if (progress.isFollower(slot) && !sendEntries(slot) && blankFollowers.needsNotice(slot)) {
                     replicator.sendHeartbeat(slot);
                 }
             }
@@ -326,7 +349,7 @@ final class Leader extends Role {
     private void sendRound() {
         readIndex.startRound();
         for (int slot = 0; slot < members.size(); slot++) {
-            if (slot != self && !isCampaigning(slot) && !sendEntries(slot)) {
+            if (progress.isFollower(slot) && !isCampaigning(slot) && !sendEntries(slot)) {
                 replicator.sendHeartbeat(slot);
             }
         }
@@ -340,7 +363,7 @@ final class Leader extends Role {
     private void sendCommitNotices() {
         commitNoticeDeadlineNs = Long.MAX_VALUE;
         for (int slot = 0; slot < members.size(); slot++) {
-            if (slot != self
+            if (progress.isFollower(slot)
                     && !isCampaigning(slot)
                     && !replicator.isBatchingFor(slot)
                     && progress.of(slot).commitTold() < raft.commitIndex()) {

@@ -8,13 +8,15 @@ final class MemberTimeouts {
     private static final long UNKNOWN = 0;
 
     private final RaftConfig config;
+    private final MemberSlots members;
     private final Connections connections;
     private final long[] timeoutsNs;
 
-    MemberTimeouts(final RaftConfig config, final Connections connections) {
+    MemberTimeouts(final RaftConfig config, final MemberSlots members, final Connections connections) {
+        this.members = members;
         this.config = config;
         this.connections = connections;
-        timeoutsNs = new long[config.membership().size()];
+        timeoutsNs = new long[MemberSlots.CAPACITY];
         timeoutsNs[config.selfSlot()] = config.electionTimeoutNs();
     }
 
@@ -30,7 +32,7 @@ final class MemberTimeouts {
 
     /** Returns the heartbeat interval of a quiescent leader. */
     long quiescentHeartbeatNs() {
-        for (int slot = 0; slot < timeoutsNs.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             if (connections.isUp(slot) && timeoutsNs[slot] == UNKNOWN) {
                 return heartbeatNs();
             }
@@ -39,9 +41,10 @@ final class MemberTimeouts {
     }
 
     /** Returns an upper bound on how long any candidate keeps counting votes. */
-    long maxCampaignNs() {
-        for (final long timeoutNs : timeoutsNs) {
-            if (timeoutNs == UNKNOWN) {
+    long maxCampaignNs(final Membership membership) {
+        for (final int slot : members.voterSlots()) {
+            // Once members have changed, none of them runs release 0.1.
+            if (timeoutsNs[slot] == UNKNOWN && !membership.isChanged()) {
                 return RaftLimits.UNKNOWN_CAMPAIGN_NS;
             }
         }
@@ -49,10 +52,10 @@ final class MemberTimeouts {
     }
 
     private long shortestNs() {
-        long shortestNs = Long.MAX_VALUE;
-        for (final long timeoutNs : timeoutsNs) {
-            if (timeoutNs != UNKNOWN) {
-                shortestNs = Math.min(shortestNs, timeoutNs);
+        long shortestNs = config.electionTimeoutNs();
+        for (int slot = 0; slot < members.size(); slot++) {
+            if (timeoutsNs[slot] != UNKNOWN && members.isMember(slot)) {
+                shortestNs = Math.min(shortestNs, timeoutsNs[slot]);
             }
         }
         return shortestNs;

@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class MessageSender {
     private final Raft raft;
     private final RaftEffects effects;
-    private final Membership members;
+    private final MemberSlots members;
 
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[128]);
     private final VoteRequest voteRequest = new VoteRequest();
@@ -39,7 +39,7 @@ final class MessageSender {
     }
 
     void requestVotes(final boolean preVote, final boolean transfer) {
-        for (int slot = 0; slot < members.size(); slot++) {
+        for (final int slot : members.voterSlots()) {
             if (slot != raft.selfSlot()) {
                 requestVote(slot, preVote, transfer);
             }

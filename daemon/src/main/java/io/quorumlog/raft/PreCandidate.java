@@ -79,9 +79,9 @@ final class PreCandidate extends Role {
 
     @Override
     void onConnection(final int slot, final boolean up) {
-        if (up) {
+        if (up && raft.members().isVoter(slot)) {
             ask(slot);
-        } else if (raft.members().id(slot) == predecessor) {
+        } else if (!up && raft.members().id(slot) == predecessor) {
             raft.becomePreCandidate("the leader's connection broke");
         }
     }

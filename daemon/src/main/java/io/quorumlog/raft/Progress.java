@@ -24,6 +24,11 @@ final class Progress {
     private long lastSentNs; // a message with entries
     private int catchUpMessages = RaftLimits.CATCH_UP_MESSAGES;
     private long lagAtHeartbeat = Long.MAX_VALUE;
+    /** The leader's last index at {@link #sampledNs}. A new sample is taken when the follower has reached it. */
+    private long sampledIndex;
+
+    private long sampledNs;
+    private long caughtUpAsOfNs = Raft.NEVER;
 
     Progress(final long nextIndex, final boolean connected, final boolean blank, final long nowNs) {
         this.nextIndex = nextIndex;
@@ -31,6 +36,8 @@ final class Progress {
         this.blank = blank;
         lastHeardNs = nowNs;
         lastCountedNs = nowNs;
+        sampledIndex = nextIndex - 1;
+        sampledNs = nowNs;
     }
 
     /** Up to here the follower's log is known to be durable and equal to the leader's. */
@@ -111,6 +118,7 @@ final class Progress {
         blank = isBlank;
         probe(matchIndex > 0 ? matchIndex + 1 : nextIndex);
         matchIndex = 0;
+        caughtUpAsOfNs = Raft.NEVER;
         catchUpMessages = RaftLimits.CATCH_UP_MESSAGES;
         lagAtHeartbeat = Long.MAX_VALUE;
     }
@@ -196,5 +204,22 @@ final class Progress {
                 ? Math.min(2 * catchUpMessages, RaftLimits.WINDOW_MESSAGES)
                 : Math.max(catchUpMessages / 2, RaftLimits.CATCH_UP_MESSAGES);
         lagAtHeartbeat = lag;
+    }
+
+    /** Measures how far behind the follower is. Under load it never has the newest entries (thesis 4.2.1). */
+    void sampleLag(final long lastIndex, final long nowNs) {
+        if (matchIndex >= sampledIndex) {
+            caughtUpAsOfNs = sampledNs;
+            sampledIndex = lastIndex;
+            sampledNs = nowNs;
+        }
+    }
+
+    /** Whether the follower counts, has answered since the given time, and holds what the leader had then. */
+    boolean isUpToDate(final long commitIndex, final long sinceNs) {
+        return connected
+                && !blank
+                && lastHeardNs >= sinceNs
+                && (matchIndex >= commitIndex || caughtUpAsOfNs >= sinceNs);
     }
 }

@@ -3,24 +3,33 @@ package io.quorumlog.raft;
 /** A leader's {@link Progress} for every follower, and the answers to all questions about a majority of them. */
 final class ProgressTracker {
     private final Raft raft;
+    private final MemberSlots members;
     private final int self;
     private final Progress[] followers;
-    private final Quorum quorum;
-    private final long[] perMember;
+    private final long[] perMember = new long[MemberSlots.CAPACITY];
+    private Quorum quorum;
 
     ProgressTracker(final Raft raft) {
         this.raft = raft;
         self = raft.selfSlot();
-        followers = new Progress[raft.members().size()];
-        for (int slot = 0; slot < followers.length; slot++) {
-            followers[slot] = new Progress(
-                    raft.log().lastIndex() + 1,
-                    raft.connections().isUp(slot),
-                    raft.blankState().isOtherBlank(slot),
-                    raft.nowNs());
+        members = raft.members();
+        followers = new Progress[MemberSlots.CAPACITY];
+        for (int slot = 0; slot < members.size(); slot++) {
+            onNewPeer(slot);
         }
-        quorum = new Quorum(followers.length);
-        perMember = new long[followers.length];
+        onVotersChanged();
+    }
+
+    void onNewPeer(final int slot) {
+        followers[slot] = new Progress(
+                raft.log().lastIndex() + 1,
+                raft.connections().isUp(slot),
+                raft.blankState().isOtherBlank(slot),
+                raft.nowNs());
+    }
+
+    void onVotersChanged() {
+        quorum = new Quorum(members.voterSlots());
     }
 
     Progress of(final int slot) {
@@ -29,7 +38,7 @@ final class ProgressTracker {
 
     /** Returns the highest index that is durable on a majority. The leader counts like a follower (thesis 10.2.1). */
     long durableOnMajority() {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             perMember[slot] = slot == self ? raft.durableIndex() : followers[slot].countedIndex();
         }
         return quorum.reachedByMajority(perMember);
@@ -37,7 +46,7 @@ final class ProgressTracker {
 
     /** Returns the latest round that a majority has answered. */
     long roundOfMajority(final long ownRound) {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             perMember[slot] = slot == self ? ownRound : followers[slot].round();
         }
         return quorum.reachedByMajority(perMember);
@@ -48,7 +57,7 @@ final class ProgressTracker {
      * may have elected another leader before its disk was wiped, so it counts only once that is ruled out.
      */
     boolean hearsMajority(final BlankFollowers blankFollowers) {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             final Progress follower = followers[slot];
             perMember[slot] = blankFollowers.isConfirmed(slot) ? follower.lastHeardNs() : follower.lastCountedNs();
         }
@@ -59,27 +68,28 @@ final class ProgressTracker {
 
     /** Returns true if a connected majority has all committed entries, so no commit waits for a lagging follower. */
     boolean isMajorityUpToDate() {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             perMember[slot] = followers[slot].isConnected() ? followers[slot].countedIndex() : 0;
         }
         perMember[self] = raft.commitIndex();
         return quorum.reachedByMajority(perMember) >= raft.commitIndex();
     }
 
-    /** Returns true if all members but one, or if allowed a majority without that one, have answered a round. */
+    /** Returns true if all voters but one member, or if allowed a majority without that one, have answered a round. */
     boolean isRoundConfirmedWithout(final int exceptSlot, final long round, final boolean majoritySuffices) {
+        final int voters = members.voterSlots().length;
         int confirmations = 0;
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (final int slot : members.voterSlots()) {
             if (slot != exceptSlot && (slot == self || followers[slot].round() >= round)) {
                 confirmations++;
             }
         }
-        return confirmations == followers.length - 1
-                || (majoritySuffices && confirmations >= Quorum.majority(followers.length));
+        return confirmations == voters - (members.isVoter(exceptSlot) ? 1 : 0)
+                || (majoritySuffices && confirmations >= Quorum.majority(voters));
     }
 
     boolean haveAllConnectedAnswered(final long round) {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             if (isConnectedFollower(slot) && followers[slot].round() < round) {
                 return false;
             }
@@ -88,7 +98,7 @@ final class ProgressTracker {
     }
 
     boolean areAllConnectedUpToDate() {
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             final Progress follower = followers[slot];
             if (isConnectedFollower(slot)
                     && (follower.isBlank() || follower.matchIndex() < raft.log().lastIndex())) {
@@ -98,11 +108,11 @@ final class ProgressTracker {
         return true;
     }
 
-    /** Returns the ID of the connected, non-blank follower with the longest log, or {@link Raft#NONE}. */
+    /** Returns the ID of the connected, non-blank voter with the longest log, or {@link Raft#NONE}. */
     int mostUpToDateFollower() {
         int best = Raft.NONE;
         long bestMatch = -1;
-        for (int slot = 0; slot < followers.length; slot++) {
+        for (final int slot : members.voterSlots()) {
             if (isConnectedFollower(slot) && !followers[slot].isBlank() && followers[slot].matchIndex() > bestMatch) {
                 best = raft.members().id(slot);
                 bestMatch = followers[slot].matchIndex();
@@ -111,14 +121,26 @@ final class ProgressTracker {
         return best;
     }
 
+    /** Returns true for every other member, voter or learner. */
+    boolean isFollower(final int slot) {
+        return slot != self && members.isMember(slot);
+    }
+
     boolean isConnectedFollower(final int slot) {
-        return slot != self && followers[slot].isConnected();
+        return isFollower(slot) && followers[slot].isConnected();
     }
 
     void onHeartbeat() {
-        for (final Progress follower : followers) {
-            follower.onHeartbeat(raft.log().lastIndex());
+        for (int slot = 0; slot < members.size(); slot++) {
+            followers[slot].onHeartbeat(raft.log().lastIndex());
+            followers[slot].sampleLag(raft.log().lastIndex(), raft.nowNs());
         }
+    }
+
+    boolean isUpToDate(final int slot) {
+        return slot == self
+                || followers[slot].isUpToDate(
+                        raft.commitIndex(), raft.nowNs() - raft.config().electionTimeoutNs());
     }
 
     long matchIndex(final int slot) {

@@ -4,21 +4,24 @@ package io.quorumlog.raft;
  * Finds what a majority says. Indexes are put in order; votes are a set, so that a vote that arrives twice counts once.
  */
 public final class Quorum {
+    private final int[] voters;
     private final long[] sorted;
     private final boolean[] granted;
     private final boolean[] refused;
     private final int votesNeeded;
 
-    Quorum(final int members) {
-        this(members, majority(members));
+    /** @param voters the slots that count; all others are ignored */
+    Quorum(final int[] voters) {
+        this(voters, majority(voters.length));
     }
 
     /** One that votes win only when so many are granted. */
-    Quorum(final int members, final int votesNeeded) {
+    Quorum(final int[] voters, final int votesNeeded) {
+        this.voters = voters;
         this.votesNeeded = votesNeeded;
-        sorted = new long[members];
-        granted = new boolean[members];
-        refused = new boolean[members];
+        sorted = new long[voters.length];
+        granted = new boolean[MemberSlots.CAPACITY];
+        refused = new boolean[MemberSlots.CAPACITY];
     }
 
     /** Returns the size of a majority. */
@@ -26,10 +29,10 @@ public final class Quorum {
         return members / 2 + 1;
     }
 
-    /** The greatest value that a majority of the values reach. */
+    /** The greatest value that a majority of the voters reach. The values are indexed by slot. */
     long reachedByMajority(final long[] values) {
-        for (int i = 0; i < values.length; i++) {
-            final long value = values[i];
+        for (int i = 0; i < voters.length; i++) {
+            final long value = values[voters[i]];
             int at = i;
             while (at > 0 && sorted[at - 1] < value) {
                 sorted[at] = sorted[at - 1];
@@ -37,7 +40,7 @@ public final class Quorum {
             }
             sorted[at] = value;
         }
-        return sorted[majority(values.length) - 1];
+        return sorted[majority(voters.length) - 1];
     }
 
     /**
@@ -66,21 +69,21 @@ public final class Quorum {
     }
 
     /** The members that granted their votes, as text for the log. */
-    String votes(final Membership members) {
+    String votes(final MemberSlots members) {
         final StringBuilder text = new StringBuilder("votes ");
-        for (int slot = 0; slot < granted.length; slot++) {
+        for (final int slot : voters) {
             if (granted[slot]) {
                 text.append(members.id(slot)).append(',');
             }
         }
         text.setLength(text.length() - 1);
-        return text.append(" of ").append(granted.length).toString();
+        return text.append(" of ").append(voters.length).toString();
     }
 
-    private static int count(final boolean[] votes) {
+    private int count(final boolean[] votes) {
         int count = 0;
-        for (final boolean vote : votes) {
-            if (vote) {
+        for (final int slot : voters) {
+            if (votes[slot]) {
                 count++;
             }
         }

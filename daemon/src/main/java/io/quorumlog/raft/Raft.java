@@ -8,8 +8,10 @@ import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One member's Raft instance: inputs, term, vote, commit index and role transitions. Per-role state lives in the
@@ -37,7 +39,7 @@ public final class Raft {
     }
 
     private final RaftConfig config;
-    private final Membership members;
+    private final MemberSlots members;
     private final int self;
     private final RaftLog log;
     private final RaftEffects effects;
@@ -50,6 +52,9 @@ public final class Raft {
     private final MessageSender sender;
 
     private Role role;
+    /** The newest membership, committed or not (thesis 4.1). */
+    private Membership membership;
+
     private long term;
     private int votedFor;
     private long commitIndex;
@@ -92,13 +97,14 @@ public final class Raft {
         this.votedFor = votedFor;
         this.commitIndex = commitIndex;
         this.nowNs = nowNs;
-        members = config.membership();
+        membership = config.membership();
+        members = new MemberSlots(membership);
         self = config.selfSlot();
         writes = new WriteTracker(log.lastIndex());
-        connections = new Connections(config);
-        memberTimeouts = new MemberTimeouts(config, connections);
-        electionTimer = new ElectionTimer(config, timeouts, connections, effects);
-        blankState = new BlankState(config, log, connections, blank, nowNs);
+        connections = new Connections(members, self);
+        memberTimeouts = new MemberTimeouts(config, members, connections);
+        electionTimer = new ElectionTimer(config, members, timeouts, connections, effects);
+        blankState = new BlankState(config, members, log, connections, blank, nowNs);
         votePolicy = new VotePolicy(this, effects);
         sender = new MessageSender(this, effects);
         checkIsInLog(commitIndex);
@@ -108,6 +114,7 @@ public final class Raft {
                 log.lastTerm(),
                 term);
         role = new Follower(this, NONE);
+        followLogMembership();
         resetElectionTimer();
     }
 
@@ -125,7 +132,7 @@ public final class Raft {
     }
 
     /**
-     * Handles a message. Ignores senders that are not members.
+     * Handles a message. Ignores senders that are neither members nor connected.
      *
      * @param message a validated view, valid only during the call
      * @throws io.quorumlog.codec.ProtocolException if no correct member would send it; the caller closes the connection
@@ -193,16 +200,22 @@ public final class Raft {
      * @param electionTimeoutNs 0 if the member does not report it
      */
     public void onGreeting(final int member, final boolean isBlank, final long electionTimeoutNs) {
-        memberTimeouts.set(members.slotOf(member), electionTimeoutNs);
-        blankState.onHandshake(members.slotOf(member), isBlank);
+        final int slot = slotFor(member);
+        memberTimeouts.set(slot, electionTimeoutNs);
+        blankState.onHandshake(slot, isBlank);
         if (blankState.isBlank() && !isBlank) {
             onLogExists();
         }
     }
 
+    /** Reports that another member knows of a membership change. */
+    public void onMembersChangedElsewhere() {
+        blankState.onMembersChanged();
+    }
+
     /** Reports that the connection to a member was established or lost. Safety never depends on it. */
     public void onConnection(final int member, final boolean up) {
-        final int slot = members.slotOf(member);
+        final int slot = slotFor(member);
         connections.set(slot, up);
         electionTimer.onConnection(slot);
         role.onConnection(slot, up);
@@ -261,6 +274,31 @@ public final class Raft {
         throw Invariant.impossible("leadership ended within an atomic batch");
     }
 
+    /** Returns why this member cannot append a membership change now, or null if it can. */
+    public String membershipObstacle(final MembersEntry next) {
+        if (!(role instanceof Leader leader)) {
+            return "this member is not the leader";
+        }
+        if (!leader.hasRoomForControlEntry()) {
+            return leader.isTransferring() ? "a leadership transfer is in progress" : "the log accepts no entries now";
+        }
+        return MembershipRules.obstacle(this, leader, Membership.of(next, log.lastIndex() + 1));
+    }
+
+    /**
+     * Appends a membership change that keeps this leader as a voter, and adds or removes at most one other voter.
+     *
+     * @return its index, or {@link #NOT_ACCEPTED} if there is an {@linkplain #membershipObstacle obstacle}
+     */
+    public long proposeMembership(final MembersEntry next) {
+        if (membershipObstacle(next) != null) {
+            return NOT_ACCEPTED;
+        }
+        Invariant.check(next.isValid() && next.member(config.memberId()) != null, "an invalid membership is proposed");
+        final UnsafeBuffer payload = new UnsafeBuffer(next.encode());
+        return ((Leader) role).append(RecordKind.MEMBERS, payload, 0, payload.capacity());
+    }
+
     /**
      * Starts a ReadIndex round (thesis 6.4).
      *
@@ -301,17 +339,22 @@ public final class Raft {
             final byte kind, final boolean hasMore, final DirectBuffer payload, final int offset, final int length) {
         log.appendEntry(kind, hasMore, term, wallClockMs, payload, offset, length);
         writes.appended(log.lastRecordSeq(), log.lastIndex());
+        if (kind != RecordKind.CLIENT) {
+            followLogMembership();
+        }
     }
 
     void appendReplicated(final LogRecord entry) {
         log.appendReplicated(entry);
         writes.appended(log.lastRecordSeq(), log.lastIndex());
+        followLogMembership(); // Any entry may supersede a membership change.
     }
 
     /** Replaces the log with the leader's snapshot. */
     void installSnapshot(final LogRecord snapshot) {
         log.installSnapshot(snapshot);
         writes.begunAt(log.lastRecordSeq(), log.baseIndex());
+        followLogMembership();
         commitUpTo(log.baseIndex());
     }
 
@@ -326,6 +369,49 @@ public final class Raft {
     private void checkIsInLog(final long committed) {
         Invariant.check(
                 committed <= log.lastIndex(), "committed beyond the log (commit, last)", committed, log.lastIndex());
+    }
+
+    // Membership.
+
+    private void followLogMembership() {
+        final Membership logged = log.membership();
+        final Membership next = logged == null ? config.membership() : logged;
+        if (next != membership) {
+            adoptMembership(next);
+        }
+    }
+
+    private void adoptMembership(final Membership next) {
+        final Membership previous = membership;
+        membership = next;
+        next.ids().filter(id -> !previous.contains(id)).forEach(id -> role.onNewPeer(slotFor(id)));
+        members.setRoles(next);
+        if (next.isChanged()) {
+            blankState.onMembersChanged();
+        }
+        if (role instanceof Leader leader) {
+            leader.onMembershipChanged();
+        }
+    }
+
+    /** Returns a node's slot. A node without one gets that of a node that is neither a member nor connected. */
+    private int slotFor(final int id) {
+        int slot = members.slotOf(id);
+        if (slot == Membership.NO_SLOT) {
+            slot = 0;
+            while (slot < members.size()
+                    && (slot == self || connections.isUp(slot) || membership.contains(members.id(slot)))) {
+                slot++;
+            }
+            Invariant.check(slot < MemberSlots.CAPACITY, "too many nodes are connected");
+            members.assign(slot, id);
+            memberTimeouts.set(slot, 0);
+            blankState.onHandshake(slot, false);
+            electionTimer.onNewPeer(slot);
+            votePolicy.onNewPeer(slot);
+            role.onNewPeer(slot);
+        }
+        return slot;
     }
 
     // Term and vote.
@@ -573,19 +659,42 @@ public final class Raft {
         return role instanceof Leader leader && leader.isTransferOpen();
     }
 
-    /** On a leader, returns the connected follower with the longest log; otherwise {@link #NONE}. */
+    /** On a leader, returns the connected voter with the longest log; otherwise {@link #NONE}. */
     public int mostUpToDateFollower() {
         return role instanceof Leader leader ? leader.progress().mostUpToDateFollower() : NONE;
     }
 
     /** On a leader, returns the index up to which a member's log is durable; otherwise -1. */
     public long matchIndex(final int member) {
-        return role instanceof Leader leader ? leader.progress().matchIndex(members.slotOf(member)) : -1;
+        final int slot = members.slotOf(member);
+        return role instanceof Leader leader && slot != Membership.NO_SLOT
+                ? leader.progress().matchIndex(slot)
+                : -1;
     }
 
     /** On a leader, returns when a member was last heard from; otherwise {@link #NEVER}. */
     public long lastHeardNs(final int member) {
-        return role instanceof Leader leader ? leader.progress().lastHeardNs(members.slotOf(member)) : NEVER;
+        final int slot = members.slotOf(member);
+        return role instanceof Leader leader && slot != Membership.NO_SLOT
+                ? leader.progress().lastHeardNs(slot)
+                : NEVER;
+    }
+
+    /** On a leader, returns true if a member is connected, not blank, and at most an election timeout behind. */
+    public boolean isUpToDate(final int member) {
+        final int slot = members.slotOf(member);
+        return role instanceof Leader leader
+                && slot != Membership.NO_SLOT
+                && leader.progress().isUpToDate(slot);
+    }
+
+    /** Returns the newest membership, committed or not. */
+    public Membership membership() {
+        return membership;
+    }
+
+    public boolean isMembershipCommitted() {
+        return membership.index() <= commitIndex;
     }
 
     /** Returns true if, as far as this member can tell, there is a working leader. */
@@ -598,7 +707,8 @@ public final class Raft {
 
     /** A member cannot even start a term while its disk hangs or its log is full. */
     boolean mayCampaign() {
-        return blankState.allowsCampaign(nowNs)
+        return members.isVoter(self)
+                && blankState.allowsCampaign(nowNs)
                 && isHardStateDurable()
                 && log.acceptsEntries()
                 && !isUnflushedForLongerThan(config.electionTimeoutNs());
@@ -621,7 +731,7 @@ public final class Raft {
         return config;
     }
 
-    Membership members() {
+    MemberSlots members() {
         return members;
     }
 

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
  * The core's settings, which never change.
  *
  * @param memberId this member
- * @param membership all members, including this one
+ * @param membership the configured members, including this one; the log overrides them
  * @param heartbeatNs longest time between two messages of a leader that is not at rest
  * @param electionTimeoutNs shortest time without a leader after which a follower campaigns; each wait is drawn from one
  *     to two of it (thesis 3.4)

@@ -60,6 +60,14 @@ public interface RaftLog {
      */
     boolean hasLostEntries();
 
+    /**
+     * The newest membership in the log, committed or not: the founders if there is no {@code MEMBERS} entry, and null if
+     * the log is empty. Returns the same object until it changes.
+     */
+    default Membership membership() {
+        return null;
+    }
+
     /** Number of the last record appended, counted from the node's start; whatever kind it was. */
     long lastRecordSeq();
 

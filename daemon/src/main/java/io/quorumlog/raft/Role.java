@@ -35,6 +35,9 @@ abstract sealed class Role permits Follower, PreCandidate, Candidate, Leader {
 
     void onConnection(final int slot, final boolean up) {}
 
+    /** The slot has a new node, or its node has become a member. */
+    void onNewPeer(final int slot) {}
+
     /** The member is alive, but has sent no message for the core. */
     void onAlive(final int slot) {}
 

@@ -47,6 +47,12 @@ final class RoundTrips {
         askedNs[slot] = NONE;
     }
 
+    void forget(final int slot) {
+        askedNs[slot] = NONE;
+        lastNs[slot] = NONE;
+        secondLastNs[slot] = NONE;
+    }
+
     boolean isMeasured(final int slot) {
         return lastNs[slot] != NONE;
     }

@@ -20,7 +20,7 @@ final class VoteInquiries {
 
     private final Raft raft;
     private final VotePolicy policy;
-    private final Membership members;
+    private final MemberSlots members;
     /** The inquiry of this blank member in the current term, the first and only one; null if there is none. */
     private Inquiry own;
 
@@ -34,14 +34,14 @@ final class VoteInquiries {
         this.raft = raft;
         this.policy = policy;
         members = raft.members();
-        granted = new boolean[members.size()];
-        owed = new Inquiry[members.size()];
+        granted = new boolean[MemberSlots.CAPACITY];
+        owed = new Inquiry[MemberSlots.CAPACITY];
     }
 
     // The blank member asks.
 
     private boolean isAsked(final int slot, final int candidate) {
-        return slot != raft.selfSlot() && members.id(slot) != candidate;
+        return slot != raft.selfSlot() && members.isVoter(slot) && members.id(slot) != candidate;
     }
 
     /**
@@ -138,9 +138,14 @@ final class VoteInquiries {
         if (own != null && !asked) {
             ask();
         }
-        for (int slot = 0; slot < owed.length; slot++) {
+        for (int slot = 0; slot < members.size(); slot++) {
             answer(slot);
         }
+    }
+
+    void onNewPeer(final int slot) {
+        granted[slot] = false;
+        owed[slot] = null;
     }
 
     /** The current term is about to end, and all its inquiries with it. */

@@ -64,7 +64,7 @@ final class VotePolicy {
         if (winsTie) {
             // The rival may have refused this member while it still heard the leader. It no longer does, and this
             // refusal makes it wait, so ask it again.
-            ((PreCandidate) raft.currentRole()).ask(config.membership().slotOf(from));
+            ((PreCandidate) raft.currentRole()).ask(raft.members().slotOf(from));
         }
     }
 
@@ -73,7 +73,9 @@ final class VotePolicy {
         if (heldPreVote.isHeld(raft.nowNs(), timer.campaignWindowNs()) && !raft.hearsLeader()) {
             final int candidate = heldPreVote.from();
             heldPreVote.drop();
-            onPreVoteRequest(candidate, heldPreVote.request());
+            if (raft.members().slotOf(candidate) != Membership.NO_SLOT) {
+                onPreVoteRequest(candidate, heldPreVote.request());
+            }
         }
     }
 
@@ -105,7 +107,7 @@ final class VotePolicy {
                 && !request.isTransfer()
                 && config.memberId() < from
                 && raft.nowNs() - own.sinceNs()
-                        < timer.crossingWindowNs(config.membership().slotOf(from))
+                        < timer.crossingWindowNs(raft.members().slotOf(from))
                 && request.lastTerm() == log.lastTerm()
                 && request.lastIndex() == log.lastIndex();
     }
@@ -113,7 +115,7 @@ final class VotePolicy {
     /** Only a leader can object to a takeover: it accepts the target of its own transfer and no other member. */
     private boolean allowsTransferTo(final int member) {
         return !(raft.currentRole() instanceof Leader leader)
-                || leader.isTransferringTo(config.membership().slotOf(member));
+                || leader.isTransferringTo(raft.members().slotOf(member));
     }
 
     /**
@@ -123,6 +125,10 @@ final class VotePolicy {
     private boolean couldVote(final int candidate, final VoteRequest request) {
         if (log.hasLostEntries()) {
             withholdVote(candidate, request.term(), "entries that this member had acknowledged are lost");
+            return false;
+        }
+        if (blankState.isExcludedFromElections()) {
+            withholdVote(candidate, request.term(), "the members have changed, or this member has join=true");
             return false;
         }
         final int missing =
@@ -141,7 +147,7 @@ final class VotePolicy {
 
     /** Handles a request of the current term. */
     void onVoteRequest(final int slot, final VoteRequest request) {
-        final int from = config.membership().id(slot);
+        final int from = raft.members().id(slot);
         if (request.isInquiry()) {
             inquiries.onInquiry(slot, request);
         } else if (!mayVoteFor(from, request.lastTerm(), request.lastIndex()) || !blankState.allowsVoteFor(request)) {
@@ -173,12 +179,14 @@ final class VotePolicy {
         return (raft.votedFor() == Raft.NONE || raft.votedFor() == candidate)
                 && raft.leaderId() == Raft.NONE
                 && !log.hasLostEntries()
+                && !blankState.isExcludedFromElections()
                 && isUpToDate(lastTerm, lastIndex);
     }
 
     /** Returns true if a request of a later term can be granted without an inquiry. */
     boolean mayVoteAtOnce(final VoteRequest request) {
         return !request.isInquiry()
+                && !blankState.isExcludedFromElections()
                 && isUpToDate(request.lastTerm(), request.lastIndex())
                 && blankState.allowsVoteFor(request)
                 && !blankState.needsInquiry(request);
@@ -207,6 +215,10 @@ final class VotePolicy {
     void onDurable() {
         sendPendingVote();
         inquiries.onDurable();
+    }
+
+    void onNewPeer(final int slot) {
+        inquiries.onNewPeer(slot);
     }
 
     void onLeaderHeard() {

@@ -3,10 +3,10 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.raft.Membership;
+import io.quorumlog.membership.PerMember;
 import io.quorumlog.replica.ReplicaConfig.Retained;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /**
  * Tracks which members are low on disk space, and how many files must be deleted for them.
@@ -28,27 +28,25 @@ final class DiskPressure {
 
     private static final long NO_REQUEST = -1;
 
+    /** A follower's last report, with the match index at which it asked for space because of either setting. */
+    private static final class Report {
+        long belowFreeBytesAt;
+        long overSizeLimitAt;
+        boolean isNearlyFull;
+    }
+
     private final ReplicaConfig config;
-    private final Membership members;
     private final ReplicaLog log;
     private final DiskSpace disk;
-    // By slot: the match index at which a member asked for space because of retain-free-bytes, or of retain-bytes.
-    private final long[] belowFreeBytesAt;
-    private final long[] overSizeLimitAt;
-    private final boolean[] nearlyFull;
+    private final PerMember<Report> reports = new PerMember<>(id -> new Report());
     private Retained limits = Retained.ALL;
     private long stepNs;
     private int newestFileAtStep;
 
     DiskPressure(final ReplicaConfig config, final ReplicaLog log, final DiskSpace disk, final long nowNs) {
         this.config = config;
-        members = config.membership();
         this.log = log;
         this.disk = disk;
-        nearlyFull = new boolean[members.size()];
-        belowFreeBytesAt = new long[nearlyFull.length];
-        overSizeLimitAt = new long[nearlyFull.length];
-        forgetReports();
         stepNs = nowNs - ONE_LOAD_NS;
     }
 
@@ -99,31 +97,26 @@ final class DiskPressure {
     // All disks, as a leader knows them.
 
     void onReply(final int member, final AppendReply reply) {
-        final int slot = members.slotOf(member);
-        if (slot >= 0) {
-            belowFreeBytesAt[slot] = reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
-            overSizeLimitAt[slot] = reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
-            nearlyFull[slot] = reply.isDiskNearlyFull();
-        }
+        final Report report = reports.of(member);
+        report.belowFreeBytesAt = reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
+        report.overSizeLimitAt = reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
+        report.isNearlyFull = reply.isDiskNearlyFull();
     }
 
     void forgetReport(final int member) {
-        final int slot = members.slotOf(member);
-        belowFreeBytesAt[slot] = NO_REQUEST;
-        overSizeLimitAt[slot] = NO_REQUEST;
-        nearlyFull[slot] = false;
+        reports.remove(member);
     }
 
     /** Only a leader receives reports, so those of an earlier term of office are stale. */
     void forgetReports() {
-        Arrays.fill(belowFreeBytesAt, NO_REQUEST);
-        Arrays.fill(overSizeLimitAt, NO_REQUEST);
-        Arrays.fill(nearlyFull, false);
+        while (reports.size() > 0) {
+            reports.remove(reports.id(0));
+        }
     }
 
     boolean isAnyNearlyFull() {
-        for (final boolean each : nearlyFull) {
-            if (each) {
+        for (int i = 0; i < reports.size(); i++) {
+            if (reports.at(i).isNearlyFull) {
                 return true;
             }
         }
@@ -132,21 +125,21 @@ final class DiskPressure {
 
     /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */
     int memberBelowFreeBytes() {
-        return limits.freeBytes() > 0 ? requester(belowFreeBytesAt, isBelowFreeBytes()) : 0;
+        return limits.freeBytes() > 0 ? requester(report -> report.belowFreeBytesAt, isBelowFreeBytes()) : 0;
     }
 
     /** A member whose nearly full disk needs space now because of {@code retain-bytes}; 0 if there is none. */
     int memberOverSizeLimit() {
-        return limits.bytes() > 0 ? requester(overSizeLimitAt, isOverSizeLimit()) : 0;
+        return limits.bytes() > 0 ? requester(report -> report.overSizeLimitAt, isOverSizeLimit()) : 0;
     }
 
-    private int requester(final long[] askedAt, final boolean isOwnNeed) {
+    private int requester(final ToLongFunction<Report> askedAt, final boolean isOwnNeed) {
         if (log.nextFirstIndex() > Math.max(1, log.firstIndex())) {
             return 0;
         }
-        for (int slot = 0; slot < askedAt.length; slot++) {
-            if (askedAt[slot] >= log.trimIndex()) {
-                return members.id(slot);
+        for (int i = 0; i < reports.size(); i++) {
+            if (askedAt.applyAsLong(reports.at(i)) >= log.trimIndex()) {
+                return reports.id(i);
             }
         }
         return isOwnNeed && !log.isTrimPending() ? config.memberId() : 0;

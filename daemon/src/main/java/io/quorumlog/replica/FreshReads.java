@@ -2,10 +2,9 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.raft.Membership;
+import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
-import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -25,13 +24,12 @@ final class FreshReads {
     }
 
     private final ReplicaConfig config;
-    private final Membership members;
     private final Raft raft;
     private final CoreTrace trace;
     private final Levels levels;
     private final PeerTransport transport;
     private final ReadIndexMessage message = new ReadIndexMessage();
-    private final Pending[] pending;
+    private final PerMember<Pending> pending = new PerMember<>(id -> new Pending());
     private boolean hasPending;
 
     // Request IDs: wanted >= sent >= answered >= satisfied, except that a resend may take sent beyond wanted.
@@ -56,9 +54,6 @@ final class FreshReads {
         this.trace = trace;
         this.levels = levels;
         this.transport = transport;
-        members = config.membership();
-        pending = new Pending[members.size()];
-        Arrays.setAll(pending, slot -> new Pending());
         // A random start, so that a reply to an earlier process is never taken for one to this process.
         sent = config.newClusterIdLow() >>> 2;
         wanted = sent;
@@ -93,7 +88,7 @@ final class FreshReads {
     }
 
     void onConnection(final int member) {
-        pending[members.slotOf(member)].round = 0;
+        pending.remove(member);
         sentTo = sentTo == member ? Raft.NONE : sentTo;
     }
 
@@ -115,7 +110,7 @@ final class FreshReads {
 
     private void onRequest(final int from, final long id) {
         if (raft.role() == RoleKind.LEADER) {
-            final Pending request = pending[members.slotOf(from)];
+            final Pending request = pending.of(from);
             request.id = id;
             request.term = raft.term();
             request.index = raft.hasCommittedInCurrentTerm() ? raft.commitIndex() : 0;
@@ -133,13 +128,13 @@ final class FreshReads {
         final long confirmed = raft.confirmedRead();
         trace.onReadConfirmed(confirmed);
         hasPending = false;
-        for (int slot = 0; slot < pending.length; slot++) {
-            final Pending request = pending[slot];
+        for (int i = 0; i < pending.size(); i++) {
+            final Pending request = pending.at(i);
             if (request.term != raft.term() || raft.role() != RoleKind.LEADER) {
                 request.round = 0;
             } else if (request.round != 0 && confirmed >= request.round) {
                 request.round = 0;
-                send(members.id(slot), request.id, request.index != 0 ? request.index : raft.commitIndex());
+                send(pending.id(i), request.id, request.index != 0 ? request.index : raft.commitIndex());
             }
             hasPending |= request.round != 0;
         }

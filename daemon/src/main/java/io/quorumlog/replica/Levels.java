@@ -5,6 +5,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -18,16 +20,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level.
  */
 final class Levels {
+    /** What another member said when it was last connected; zeros if it never was. */
+    private static final class Peer {
+        int speaks;
+        int supports;
+        boolean isConnected;
+        /** Since when it has spoken that level. */
+        long sinceNs;
+    }
+
     private final ReplicaConfig config;
-    private final Membership members;
+    private final PeerDirectory directory;
     private final ReplicaLog log;
     private final PeerSettings peers;
-    private final int self;
-    private final int[] speaks; // by member, but for this one
-    private final int[] supports;
-    private final boolean[] connected;
-    /** By member: since when it has spoken the newest level that it was ever heard to speak without a step back. */
-    private final long[] sinceNs;
+    private final PerMember<Peer> others = new PerMember<>(id -> new Peer());
+    private final long startedNs;
 
     private long nextLookNs;
 
@@ -39,21 +46,16 @@ final class Levels {
     Levels(
             final ReplicaConfig config,
             final ReplicaLog log,
+            final PeerDirectory directory,
             final PeerSettings peers,
             final UnsafeBuffer identity,
             final long nowNs) {
         this.config = config;
-        members = config.membership();
+        this.directory = directory;
         this.log = log;
         this.peers = peers;
         this.identity = identity;
-        self = members.slotOf(config.memberId());
-        speaks = new int[members.size()];
-        supports = new int[speaks.length];
-        connected = new boolean[speaks.length];
-        sinceNs = new long[speaks.length];
-        connected[self] = true;
-        sinceNs[self] = nowNs;
+        startedNs = nowNs;
         encodeIdentity();
     }
 
@@ -64,12 +66,12 @@ final class Levels {
 
     /** What a member speaks, as it said when it was connected last; 0 if it never was. */
     int speaks(final int member) {
-        return member == config.memberId() ? ownLevel() : speaks[members.slotOf(member)];
+        return member == config.memberId() ? ownLevel() : others.of(member).speaks;
     }
 
     /** The newest level of a member's version, as it said when it was connected last; 0 if it never was. */
     int supports(final int member) {
-        return member == config.memberId() ? Level.NEWEST : supports[members.slotOf(member)];
+        return member == config.memberId() ? Level.NEWEST : others.of(member).supports;
     }
 
     /** A member that does not agree to the level that retention needs, this one first; 0 if none is known. */
@@ -77,9 +79,9 @@ final class Levels {
         if (ownLevel() < Level.RETENTION) {
             return config.memberId();
         }
-        for (int slot = 0; slot < speaks.length; slot++) {
-            if (speaks[slot] != 0 && speaks[slot] < Level.RETENTION) {
-                return members.id(slot);
+        for (int i = 0; i < others.size(); i++) {
+            if (others.at(i).speaks != 0 && others.at(i).speaks < Level.RETENTION) {
+                return others.id(i);
             }
         }
         return 0;
@@ -100,17 +102,20 @@ final class Levels {
     }
 
     void onGreeting(final int member, final MemberSettings settings, final long nowNs) {
-        final int slot = members.slotOf(member);
-        final int level = settings.speaks();
-        supports[slot] = settings.supports();
-        if (level != speaks[slot]) {
-            speaks[slot] = level;
-            sinceNs[slot] = nowNs;
+        final Peer peer = others.of(member);
+        peer.supports = settings.supports();
+        if (settings.speaks() != peer.speaks) {
+            peer.speaks = settings.speaks();
+            peer.sinceNs = nowNs;
         }
     }
 
+    void onMembership() {
+        others.removeIf((id, peer) -> !directory.isPeer(id) && !peer.isConnected);
+    }
+
     void onConnection(final int member, final boolean up) {
-        connected[members.slotOf(member)] = up;
+        others.of(member).isConnected = up;
         encodeIdentity();
     }
 
@@ -124,8 +129,9 @@ final class Levels {
     }
 
     private boolean areAllConnected() {
-        for (final boolean each : connected) {
-            if (!each) {
+        final Membership members = directory.members();
+        for (int i = 0; i < members.size(); i++) {
+            if (members.id(i) != config.memberId() && !others.of(members.id(i)).isConnected) {
                 return false;
             }
         }
@@ -135,9 +141,9 @@ final class Levels {
     /** The highest level that all connected members speak. */
     int spokenByAll() {
         int level = ownLevel();
-        for (int slot = 0; slot < speaks.length; slot++) {
-            if (connected[slot] && slot != self) {
-                level = Math.min(level, speaks[slot]);
+        for (int i = 0; i < others.size(); i++) {
+            if (others.at(i).isConnected) {
+                level = Math.min(level, others.at(i).speaks);
             }
         }
         return level;
@@ -155,9 +161,9 @@ final class Levels {
         if (peers.isNewCluster()) {
             return 0;
         }
-        long latestNs = sinceNs[0];
-        for (final long each : sinceNs) {
-            latestNs = Math.max(latestNs, each);
+        long latestNs = startedNs;
+        for (int i = 0; i < others.size(); i++) {
+            latestNs = others.at(i).isConnected ? Math.max(latestNs, others.at(i).sinceNs) : latestNs;
         }
         return Math.max(0, latestNs + config.levelProbationNs() - nowNs);
     }

@@ -3,8 +3,11 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.RecentEvents;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Notes what happens to a member's role, vote and connections, so that the events of all members together tell an
@@ -58,6 +61,18 @@ public final class MemberEvents {
     void onTrim(final String report) {
         note(report);
         surroundings.onTrim(report);
+    }
+
+    void onMembership(final Membership members) {
+        if (members.isChanged()) {
+            note("members index=" + members.index() + " voters=" + list(members.voterIds()) + " learners="
+                    + list(members.ids().filter(id -> !members.isVoter(id))));
+        }
+        surroundings.onMembership(members);
+    }
+
+    private static String list(final IntStream ids) {
+        return ids.mapToObj(Integer::toString).collect(Collectors.joining(","));
     }
 
     void onConnection(final int member, final boolean up) {

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param speaks the highest {@link io.quorumlog.codec.record.Level} to which it agrees
  * @param supports the highest level of its version; above {@code speaks} if {@code max-level} holds it back
  * @param isNewCluster as {@link KnownPeers#isNewCluster()}
+ * @param haveMembersChanged whether it knows of a membership change
  * @param retention by member ID: its own retention settings, unless its version has none, and those it has learned
  */
 public record MemberSettings(
@@ -19,4 +20,5 @@ public record MemberSettings(
         int speaks,
         int supports,
         boolean isNewCluster,
-        Map<Integer, Retained> retention) {}
+        Map<Integer, Retained> retention,
+        boolean haveMembersChanged) {}

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import java.util.function.ToLongFunction;
  */
 final class PeerSettings {
     private final ReplicaConfig config;
+    private final PeerDirectory directory;
     private final ReplicaEnvironment surroundings;
     private final Map<Integer, Integer> levels = new TreeMap<>();
     private final Map<Integer, Retained> retention = new TreeMap<>();
@@ -23,22 +25,32 @@ final class PeerSettings {
     private int lowestLevel;
     private int version;
 
-    PeerSettings(final ReplicaConfig config, final ReplicaLog log, final ReplicaEnvironment surroundings) {
+    PeerSettings(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final PeerDirectory directory,
+            final ReplicaEnvironment surroundings) {
+        this.directory = directory;
         this.config = config;
         this.surroundings = surroundings;
         saved = surroundings.knownPeers();
         levels.putAll(saved.levels());
         retention.putAll(saved.retention());
-        levels.keySet().removeIf(id -> !isPeer(id));
-        retention.keySet().removeIf(id -> !isPeer(id));
         isNewCluster = config.maxLevel() == Level.NEWEST
                 && log.level() < Level.NEWEST
-                && (log.lastIndex() == 0 || saved.isNewCluster());
+                && ((log.lastIndex() == 0 && !directory.isJoining()) || saved.isNewCluster());
+        onMembership();
+    }
+
+    /** Forgets former members, whose settings no longer count. */
+    void onMembership() {
+        levels.keySet().removeIf(id -> !isPeer(id));
+        retention.keySet().removeIf(id -> !isPeer(id));
         onChange();
     }
 
     private boolean isPeer(final int id) {
-        return id != config.memberId() && config.membership().contains(id);
+        return directory.isPeer(id) || (!directory.isRemoved(id) && surroundings.isConnected(id));
     }
 
     void onGreeting(final int member, final MemberSettings settings) {
@@ -59,11 +71,13 @@ final class PeerSettings {
 
     private void onChange() {
         version++;
-        mostGenerous = retention.values().stream().reduce(config.retention(), Retained::mostGenerous);
+        mostGenerous = all().values().stream().reduce(config.retention(), Retained::mostGenerous);
         lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
-        unknownMember = config.membership()
-                .ids()
-                .filter(id -> isPeer(id) && !retention.containsKey(id))
+        // A learner that was added with a wrong address must not keep the disks from being freed.
+        unknownMember = directory
+                .members()
+                .voterIds()
+                .filter(id -> id != config.memberId() && !retention.containsKey(id))
                 .findFirst()
                 .orElse(0);
         final KnownPeers known = new KnownPeers(isNewCluster, levels, retention);
@@ -87,7 +101,7 @@ final class PeerSettings {
         return mostGenerous;
     }
 
-    /** A member whose retention settings were never learned; 0 if there is none. */
+    /** A voter whose retention settings were never learned; 0 if there is none. */
     int unknownMember() {
         return unknownMember;
     }
@@ -100,6 +114,7 @@ final class PeerSettings {
     /** The settings of this member and of all that are known, by ID. */
     Map<Integer, Retained> all() {
         final Map<Integer, Retained> all = new TreeMap<>(retention);
+        all.keySet().removeIf(id -> !directory.isPeer(id));
         all.put(config.memberId(), config.retention());
         return all;
     }

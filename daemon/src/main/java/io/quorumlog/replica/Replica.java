@@ -4,6 +4,7 @@ import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.EntryBatch;
+import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.ReadIndexMessage;
@@ -13,8 +14,11 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.MembershipChanges;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.ElectionTimeouts;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
@@ -68,6 +72,12 @@ public final class Replica implements ReplicaPort {
     private final Proposer proposer;
     private final Checkpointer checkpointer;
     private final FreshReads freshReads;
+    private final ReplicaStatus status;
+    private final PeerDirectory directory;
+    private final MembershipTracker membershipTracker;
+    private final MembershipChanges membershipChanges;
+    private Membership reportedMembers;
+    private boolean haveMembersChangedElsewhere;
     private long nowNs;
     private long wallMs;
     private long seenSeq;
@@ -98,8 +108,11 @@ public final class Replica implements ReplicaPort {
         final PeerLimits limits = new PeerLimits(config.maxEntryBytes());
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         events = new MemberEvents(config.memberId(), log, surroundings);
-        peers = new PeerSettings(config, log, surroundings);
-        levels = new Levels(config, log, peers, identity, nowNs);
+        directory = config.newDirectory();
+        directory.onLog(log.membership(), log.settledMembership());
+        membershipTracker = new MembershipTracker(config.memberId(), log, directory, transport);
+        peers = new PeerSettings(config, log, directory, surroundings);
+        levels = new Levels(config, log, directory, peers, identity, nowNs);
         trims = new TrimHistory(log, events::onTrim);
         retention = new Retention(config, log, surroundings, peers, trims, nowNs);
         trimmedFiles = new TrimmedFiles(config, log, surroundings, retention.disks());
@@ -126,8 +139,15 @@ public final class Replica implements ReplicaPort {
                 log.isBlank(),
                 log.commitWatermark(),
                 nowNs);
-        final ReplicaStatus status =
-                new ReplicaStatus(config, log, raft, surroundings, levels, retention, trimmedFiles, nowNs);
+        membershipChanges = new MembershipChanges(
+                config.memberId(),
+                raft,
+                directory,
+                surroundings::maxPeers,
+                config.heartbeatNs(),
+                config.electionTimeoutNs(),
+                nowNs);
+        status = new ReplicaStatus(config, log, raft, directory, surroundings, levels, retention, trimmedFiles, nowNs);
         table = new ReplicatedTable(log, surroundings.tableLimits());
         log.listen(table);
         proposer = new Proposer(raft, log, table);
@@ -147,12 +167,27 @@ public final class Replica implements ReplicaPort {
                 proposer,
                 writers,
                 freshReads,
+                directory,
+                membershipChanges,
                 nowNs);
         sessions = new Sessions(
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
         measures = new ReplicaMetrics(config, raft);
+        followMembership();
+    }
+
+    private void followMembership() {
+        if (membershipTracker.update()) {
+            peers.onMembership();
+            levels.onMembership();
+            measures.onMembership(directory.members());
+            if (!directory.members().equals(reportedMembers)) {
+                reportedMembers = directory.members();
+                events.onMembership(reportedMembers);
+            }
+        }
     }
 
     // Inputs.
@@ -182,6 +217,11 @@ public final class Replica implements ReplicaPort {
             freshReads.onMessage(from, read);
             return;
         }
+        if (message instanceof MembersMessage members) {
+            membershipTracker.onMessage(members);
+            followMembership();
+            return;
+        }
         trace.onMessage(from, message);
         if (message instanceof AppendEntries entries && entries.prevIndex() == 0 && entries.term() >= raft.term()) {
             checkFounding(from, entries);
@@ -193,6 +233,7 @@ public final class Replica implements ReplicaPort {
             retention.disks().onReply(from, reply);
         }
         raft.onMessage(from, message);
+        followMembership();
         if (message instanceof AppendEntries entries && entries.term() == raft.term()) {
             catchUp.onLeaderCommit(raft, entries.leaderCommit(), nowNs);
         }
@@ -215,7 +256,7 @@ public final class Replica implements ReplicaPort {
         final ClusterIdentity theirs = entry.kind() == RecordKind.CLUSTER
                 ? ClusterIdentity.decode(entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength())
                 : null;
-        if (theirs == null || !theirs.membership().equals(config.membership())) {
+        if (theirs == null || !mayHaveFounded(theirs)) {
             throw new ProtocolException("member " + from + " replicates the first entry of "
                     + (theirs == null ? "an invalid cluster" : theirs) + ", but the members are "
                     + config.membership());
@@ -228,6 +269,12 @@ public final class Replica implements ReplicaPort {
         }
     }
 
+    private boolean mayHaveFounded(final ClusterIdentity cluster) {
+        return directory.isDynamic()
+                || haveMembersChangedElsewhere
+                || cluster.membership().equals(config.membership());
+    }
+
     /** Refuses what another cluster's log begins with, and what can't be a begin. */
     private void checkBegin(final int from, final StartLog message) {
         final FileStateRecord begin = new FileStateRecord().wrap(message.state().buffer());
@@ -237,7 +284,7 @@ public final class Replica implements ReplicaPort {
         final ClusterIdentity theirs = begin.cluster();
         final boolean isOurs = !commands.isClusterKnown()
                 || theirs.high() == log.clusterIdHigh() && theirs.low() == log.clusterIdLow();
-        if (!isOurs || !theirs.membership().equals(config.membership())) {
+        if (!isOurs || !mayHaveFounded(theirs)) {
             throw new ProtocolException("member " + from + " sent a snapshot of " + theirs
                     + ", but the members are " + config.membership() + ", in cluster "
                     + ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()));
@@ -260,6 +307,20 @@ public final class Replica implements ReplicaPort {
         levels.onGreeting(member, settings, nowNs);
         peers.onGreeting(member, settings);
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());
+        if (settings.haveMembersChanged()) {
+            haveMembersChangedElsewhere = true;
+            raft.onMembersChangedElsewhere();
+        }
+    }
+
+    @Override
+    public void onRemoved(final int reporter) {
+        surroundings.onRemoved(reporter);
+    }
+
+    @Override
+    public PeerDirectory directory() {
+        return directory;
     }
 
     @Override
@@ -270,6 +331,7 @@ public final class Replica implements ReplicaPort {
         events.onConnection(member, up);
         levels.onConnection(member, up);
         retention.disks().forgetReport(member);
+        membershipTracker.onConnection(member, up);
         raft.onConnection(member, up);
     }
 
@@ -292,6 +354,7 @@ public final class Replica implements ReplicaPort {
             }
         }
         levels.onIteration(raft, retention, nowNs);
+        membershipChanges.onIteration(nowNs);
         if (nowNs >= markDeadlineNs) {
             markDeadlineNs = Long.MAX_VALUE;
             if (log.isMarkDue()) {
@@ -309,6 +372,7 @@ public final class Replica implements ReplicaPort {
     @Override
     public void sendPending() {
         proposer.endBatch();
+        followMembership();
         freshReads.sendReplies();
         freshReads.sendRequest(nowNs);
         raft.sendPending();
@@ -395,8 +459,8 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public boolean handOver(final IntPredicate isFit) {
-        return config.membership()
-                .ids()
+        return raft.membership()
+                .voterIds()
                 .filter(member -> member != config.memberId() && isFit.test(member))
                 .boxed()
                 .sorted(Comparator.comparingLong(raft::matchIndex).reversed())
@@ -428,7 +492,13 @@ public final class Replica implements ReplicaPort {
     @Override
     public MemberSettings settings() {
         return new MemberSettings(
-                isBlank(), config.electionTimeoutNs(), speaks(), Level.NEWEST, peers.isNewCluster(), peers.all());
+                isBlank(),
+                config.electionTimeoutNs(),
+                speaks(),
+                Level.NEWEST,
+                peers.isNewCluster(),
+                peers.all(),
+                directory.members().isChanged());
     }
 
     @Override
@@ -452,7 +522,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long clusterIdHigh() {
-        return commands.isClusterKnown() ? log.clusterIdHigh() : 0;
+        return commands.isClusterKnown() ? status.clusterIdHigh() : 0;
     }
 
     @Override

@@ -1,9 +1,15 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.membership.MembershipChanges;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
@@ -32,7 +38,8 @@ final class ReplicaCommands implements ReplicatedLog {
     private final Proposer proposer;
     private final Writers writers;
     private final FreshReads freshReads;
-    private final Membership members;
+    private final PeerDirectory directory;
+    private final MembershipChanges changes;
     private long nowNs;
 
     ReplicaCommands(
@@ -48,6 +55,8 @@ final class ReplicaCommands implements ReplicatedLog {
             final Proposer proposer,
             final Writers writers,
             final FreshReads freshReads,
+            final PeerDirectory directory,
+            final MembershipChanges changes,
             final long nowNs) {
         this.proposer = proposer;
         this.writers = writers;
@@ -62,7 +71,8 @@ final class ReplicaCommands implements ReplicatedLog {
         this.retention = retention;
         this.status = status;
         this.nowNs = nowNs;
-        members = config.membership();
+        this.directory = directory;
+        this.changes = changes;
     }
 
     void time(final long now) {
@@ -191,11 +201,12 @@ final class ReplicaCommands implements ReplicatedLog {
     @Override
     public int reachableLeaderId() {
         final int leaderId = raft.leaderId();
-        return leaderId != Raft.NONE && isConnected(leaderId) ? leaderId : 0;
+        return directory.members().contains(leaderId) && isConnected(leaderId) ? leaderId : 0;
     }
 
     @Override
     public long connectedMembers() {
+        final Membership members = directory.members();
         long connected = 0;
         for (int i = 0; i < members.size(); i++) {
             connected |= isConnected(members.id(i)) ? 1L << i : 0;
@@ -275,7 +286,16 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public String clientAddress(final int member) {
-        return members.contains(member) ? config.addresses().clientAddress(member) : null;
+        final MembersEntry.Member known = directory.member(member);
+        return known == null ? null : known.clientAddress();
+    }
+
+    @Override
+    public ChangeResult changeMembers(final ChangeRequest request) {
+        proposer.endBatch();
+        return log.level() < Level.MEMBERSHIP
+                ? new ChangeResult.Delayed("feature level " + Level.MEMBERSHIP + " is not committed yet")
+                : changes.request(request, nowNs);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
 import java.util.concurrent.TimeUnit;
 
@@ -8,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * The replica's settings, which never change.
  *
  * @param memberId this member
- * @param membership all members, including this one
+ * @param membership the configured members, including this one; the log overrides them
  * @param heartbeatNs longest time between two messages of a leader that is not at rest
  * @param electionTimeoutNs shortest time without a leader after which a follower campaigns
  * @param longestCampaignNs how long a candidate counts votes at most; {@link #LONGEST_CAMPAIGN_NS}, but in simulations
@@ -41,6 +43,18 @@ public record ReplicaConfig(
 
     /** Who finds a fault within this time after an upgrade can still go back. */
     public static final long LEVEL_PROBATION_NS = TimeUnit.DAYS.toNanos(1);
+
+    /** Creates a directory that knows only the configured members. */
+    PeerDirectory newDirectory() {
+        return new PeerDirectory(
+                memberId,
+                membership,
+                membership
+                        .ids()
+                        .mapToObj(id -> new MembersEntry.Member(
+                                id, !membership.isVoter(id), 0, addresses.peerAddress(id), addresses.clientAddress(id)))
+                        .toList());
+    }
 
     /**
      * What of the log is kept; 0 keeps all.

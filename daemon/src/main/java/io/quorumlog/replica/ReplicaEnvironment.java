@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
@@ -50,6 +51,17 @@ public interface ReplicaEnvironment {
 
     /** Called on a leader that has to start with an empty table, because a damaged log was cut off before its checkpoint. */
     default void onTableLost() {}
+
+    /** Called at startup, and when the newest known membership changes. */
+    default void onMembership(final Membership members) {}
+
+    /** Called when another member reports that this one was removed from the cluster. The node must stop. */
+    default void onRemoved(final int reporter) {}
+
+    /** The number of peer connections for which there is memory. */
+    default int maxPeers() {
+        return Integer.MAX_VALUE;
+    }
 
     default TableLimits tableLimits() {
         return TableLimits.DEFAULT;

@@ -11,8 +11,8 @@ import io.quorumlog.status.NodeStatus;
 final class ReplicaMetrics {
     private final Raft raft;
     private final int memberId;
-    private final Membership members;
     private final CommitTimes times;
+    private Membership members;
     private int lastLeaderId = Raft.NONE;
     private long leaderChangesTotal;
 
@@ -21,6 +21,11 @@ final class ReplicaMetrics {
         memberId = config.memberId();
         members = config.membership();
         times = new CommitTimes(members.size());
+    }
+
+    void onMembership(final Membership next) {
+        times.reorder(next.ids().map(members::slotOf).toArray());
+        members = next;
     }
 
     /** Called at the end of each loop iteration. */

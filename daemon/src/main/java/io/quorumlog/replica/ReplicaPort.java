@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.session.Sessions;
 import java.util.function.IntPredicate;
@@ -50,6 +51,12 @@ public interface ReplicaPort {
 
     /** A connection to a member stands, or is gone. */
     void onPeerConnection(int member, boolean up);
+
+    /** A member has reported in its handshake that this one was removed. */
+    void onRemoved(int reporter);
+
+    /** The nodes to connect to and to admit. */
+    PeerDirectory directory();
 
     Sessions sessions();
 

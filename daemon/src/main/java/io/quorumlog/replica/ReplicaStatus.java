@@ -2,11 +2,13 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
@@ -21,6 +23,7 @@ final class ReplicaStatus {
     private final ReplicaConfig config;
     private final ReplicaLog log;
     private final Raft raft;
+    private final PeerDirectory directory;
     private final ReplicaEnvironment surroundings;
     private final Levels levels;
     private final Retention retention;
@@ -36,6 +39,7 @@ final class ReplicaStatus {
             final ReplicaConfig config,
             final ReplicaLog log,
             final Raft raft,
+            final PeerDirectory directory,
             final ReplicaEnvironment surroundings,
             final Levels levels,
             final Retention retention,
@@ -44,6 +48,7 @@ final class ReplicaStatus {
         this.config = config;
         this.log = log;
         this.raft = raft;
+        this.directory = directory;
         this.surroundings = surroundings;
         this.levels = levels;
         this.retention = retention;
@@ -61,7 +66,7 @@ final class ReplicaStatus {
 
     /** @param node the same member, as its clients see it */
     NodeStatus of(final ReplicatedLog node) {
-        final int leader = raft.leaderId();
+        final int leader = directory.members().contains(raft.leaderId()) ? raft.leaderId() : Raft.NONE;
         final long nowNs = node.nowNs();
         return new NodeStatus(
                 config.version(),
@@ -88,6 +93,7 @@ final class ReplicaStatus {
                 sessions.readsTotal(),
                 raft.electionsTotal(),
                 surroundings.flushesTotal(),
+                directory.members().index(),
                 members(node.connectedMembers(), nowNs));
     }
 
@@ -112,8 +118,13 @@ final class ReplicaStatus {
         return firstTimestampMs;
     }
 
+    /** Recovery from a lost majority replaces the upper half of the cluster ID. */
+    long clusterIdHigh() {
+        return directory.clusterIdHigh() != 0 ? directory.clusterIdHigh() : log.clusterIdHigh();
+    }
+
     private String clusterId() {
-        return raft.commitIndex() > 0 ? ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()) : "";
+        return raft.commitIndex() > 0 ? ClusterIdentity.idText(clusterIdHigh(), log.clusterIdLow()) : "";
     }
 
     /** Only a leader raises the level, and by its own count of time. */
@@ -164,24 +175,30 @@ final class ReplicaStatus {
     /** @param connected a bit for each member */
     private List<NodeStatus.Member> members(final long connected, final long nowNs) {
         final List<NodeStatus.Member> all = new ArrayList<>();
-        for (int slot = 0; slot < config.membership().size(); slot++) {
-            final int id = config.membership().id(slot);
+        for (int slot = 0; slot < directory.members().size(); slot++) {
+            final int id = directory.members().id(slot);
+            final MembersEntry.Member known = directory.member(id);
             all.add(new NodeStatus.Member(
                     id,
-                    config.addresses().peerAddress(id),
-                    config.addresses().clientAddress(id),
+                    known == null ? "" : known.peerAddress(),
+                    known == null ? "" : known.clientAddress(),
                     roleOf(id),
                     (connected >> slot & 1) != 0,
                     raft.matchIndex(id),
                     millisSince(raft.lastHeardNs(id), nowNs),
                     levels.speaks(id),
                     levels.supports(id),
-                    surroundings.isEncrypted(id)));
+                    surroundings.isEncrypted(id),
+                    known == null ? 0 : known.replaces()));
         }
         return List.copyOf(all);
     }
 
     private String roleOf(final int member) {
+        // A member that is behind may follow a leader that it still knows as a learner.
+        if (!directory.members().isVoter(member) && member != raft.leaderId()) {
+            return NodeStatus.Member.LEARNER;
+        }
         if (member == config.memberId()) {
             return raft.role().toString();
         }

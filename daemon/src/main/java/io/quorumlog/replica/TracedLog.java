@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
 import org.agrona.DirectBuffer;
 
@@ -44,6 +45,11 @@ final class TracedLog implements RaftLog {
     @Override
     public boolean acceptsEntries() {
         return log.acceptsEntries();
+    }
+
+    @Override
+    public Membership membership() {
+        return log.membership();
     }
 
     @Override

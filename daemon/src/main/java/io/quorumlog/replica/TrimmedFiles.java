@@ -80,8 +80,8 @@ final class TrimmedFiles {
     /** The connected follower that lacks entries of the oldest files, but not many; 0 if there is none. */
     private int nearMember(final Raft raft, final long nowNs) {
         int nearest = 0;
-        for (int slot = 0; slot < config.membership().size(); slot++) {
-            final int id = config.membership().id(slot);
+        for (int slot = 0; slot < raft.membership().size(); slot++) {
+            final int id = raft.membership().id(slot);
             if (id != config.memberId()
                     && surroundings.isConnected(id)
                     && nowNs - raft.lastHeardNs(id) < config.electionTimeoutNs()

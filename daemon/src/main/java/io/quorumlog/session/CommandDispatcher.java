@@ -8,6 +8,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.admin.ControlCommands;
 import io.quorumlog.command.admin.EventsCommand;
+import io.quorumlog.command.admin.MembershipCommand;
 import io.quorumlog.command.admin.MetricsCommand;
 import io.quorumlog.command.admin.StatusCommands;
 import io.quorumlog.command.admin.TransferCommand;
@@ -106,6 +107,9 @@ final class CommandDispatcher {
             case EVENTS -> EventsCommand.events(request, context);
             case TRANSFER -> TransferCommand.transfer(request, context);
             case TRIM -> ControlCommands.trim(request, context);
+            case ADD -> MembershipCommand.add(request, context);
+            case REMOVE -> MembershipCommand.remove(request, context);
+            case REPLACE -> MembershipCommand.replace(request, context);
             case LEVEL -> ControlCommands.level(request, context);
             case PING -> ConnectionCommands.ping(request, context);
             case ECHO -> ConnectionCommands.echo(request, context);

@@ -8,8 +8,11 @@ import static org.agrona.BitUtil.SIZE_OF_SHORT;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * View of a {@code FILE_STATE} record: a snapshot of the state after all entries before its file. It allows the file to
@@ -30,7 +33,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code index}, {@code term} and the time are those of the last entry before the file, which is committed.
  * {@code lastClientIndex} is that of the last client entry up to there, 0 if there is none. A section has its kind
  * (2 B), two zeros, its length (4 B), and its bytes; {@code count} tells how many there are. Section 1 holds the
- * members' ids (2 B each), and section 2 the start of the table's last checkpoint (8 B), if there is one. Readers skip unknown sections.
+ * founders' ids (2 B each). Section 2 holds the start of the table's last checkpoint (8 B), and section 3 the index (8 B)
+ * and payload of the last {@code MEMBERS} entry, if they exist. Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -44,21 +48,27 @@ public final class FileStateRecord {
     static final int SECTION_HEADER_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_INT;
     static final int MEMBERS_SECTION = 1;
     static final int CHECKPOINT_SECTION = 2;
+    static final int MEMBERSHIP_SECTION = 3;
 
     /** Bytes of the longest record that this program writes. */
-    public static final int MAX_LENGTH =
-            SECTIONS_OFFSET + 2 * SECTION_HEADER_LENGTH + Handshake.MAX_MEMBERS * SIZE_OF_SHORT + SIZE_OF_LONG;
+    public static final int MAX_LENGTH = SECTIONS_OFFSET
+            + 3 * SECTION_HEADER_LENGTH
+            + Handshake.MAX_MEMBERS * SIZE_OF_SHORT
+            + 2 * SIZE_OF_LONG
+            + MembersEntry.MAX_LENGTH;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int membersOffset;
     private int membersLength;
     private long checkpointStart;
+    private @Nullable Membership membership;
 
     /** Wraps a complete record whose checksum has been verified. */
     public FileStateRecord wrap(final DirectBuffer record) {
         buffer.wrap(record);
         membersOffset = 0;
         checkpointStart = 0;
+        membership = null;
         return this;
     }
 
@@ -85,10 +95,27 @@ public final class FileStateRecord {
                     return false;
                 }
                 checkpointStart = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
+            } else if (buffer.getShort(at, LITTLE_ENDIAN) == MEMBERSHIP_SECTION
+                    && !readMembership(at + SECTION_HEADER_LENGTH, sectionLength)) {
+                return false;
             }
             at += SECTION_HEADER_LENGTH + sectionLength;
         }
         return at == length && membersOffset > 0 && membersLength > 0 && membersLength % SIZE_OF_SHORT == 0;
+    }
+
+    private boolean readMembership(final int offset, final int length) {
+        final MembersEntry entry = MembersEntry.decode(buffer, offset + SIZE_OF_LONG, length - SIZE_OF_LONG);
+        if (entry == null) {
+            return false;
+        }
+        membership = Membership.of(entry, buffer.getLong(offset, LITTLE_ENDIAN));
+        return membership.index() > 1 && membership.index() <= index();
+    }
+
+    /** The last membership change before the file, or null if there is none. */
+    public @Nullable Membership membership() {
+        return membership;
     }
 
     /** Index of the last entry before the file. */

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -14,6 +15,7 @@ public final class SnapshotWriter {
     private int length;
     private int sections;
     private long checkpointStart;
+    private long membershipIndex;
 
     /** Starts a new snapshot. */
     public void begin(final long lastClientIndex) {
@@ -22,6 +24,7 @@ public final class SnapshotWriter {
         length = FileStateRecord.SECTIONS_OFFSET;
         sections = 0;
         checkpointStart = 0;
+        membershipIndex = 0;
     }
 
     void level(final int level) {
@@ -45,6 +48,14 @@ public final class SnapshotWriter {
         checkpointStart = index;
     }
 
+    void membership(final Membership membership) {
+        final byte[] entry = membership.entry().encode();
+        final int offset = addSection(FileStateRecord.MEMBERSHIP_SECTION, Long.BYTES + entry.length);
+        buffer.putLong(offset, membership.index(), LITTLE_ENDIAN);
+        buffer.putBytes(offset + Long.BYTES, entry);
+        membershipIndex = membership.index();
+    }
+
     /** Appends a section's header, and returns the offset of its content. */
     private int addSection(final int kind, final int contentLength) {
         buffer.putShort(length, (short) kind, LITTLE_ENDIAN);
@@ -56,9 +67,11 @@ public final class SnapshotWriter {
         return offset;
     }
 
-    /** Returns true if a record has the same last client index, trim point, checkpoint and level as this snapshot. */
+    /** Returns true if a record has the same last client index, trim point, checkpoint, membership and level. */
     public boolean agreesWith(final FileStateRecord record) {
-        return record.lastClientIndex() == view.lastClientIndex()
+        final Membership membership = record.membership();
+        return (membership == null ? 0 : membership.index()) == membershipIndex
+                && record.lastClientIndex() == view.lastClientIndex()
                 && record.trimmedBefore() == view.trimmedBefore()
                 && record.checkpointStart() == checkpointStart
                 && record.level() == view.level();

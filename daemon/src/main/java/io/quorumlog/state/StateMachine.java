@@ -12,7 +12,8 @@ public final class StateMachine {
     private final FeatureLevel level = new FeatureLevel();
     private final TrimPoint trimPoint = new TrimPoint();
     private final CheckpointStart checkpoint = new CheckpointStart();
-    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint};
+    private final MembershipState membership = new MembershipState();
+    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint, membership};
 
     /** Returns true if startup must read an entry of this kind, because the file headers do not record its effect. */
     public static boolean needsReplay(final byte kind) {
@@ -67,5 +68,9 @@ public final class StateMachine {
 
     public CheckpointStart checkpoint() {
         return checkpoint;
+    }
+
+    public MembershipState membership() {
+        return membership;
     }
 }

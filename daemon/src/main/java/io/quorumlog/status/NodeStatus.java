@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of the node, for STATUS, LEADER and MEMBERS; made when asked for.
  *
- * @param clusterId the same on all members and for ever; empty while this node does not know it
+ * @param clusterId the same on all members; empty while this node does not know it
+ * @param membershipIndex of the newest membership change, committed or not; 0 if there is none
  * @param firstIndex 0 in a log that has never had an entry; one above {@code lastIndex} if all are trimmed
  */
 public record NodeStatus(
@@ -34,11 +35,17 @@ public record NodeStatus(
         long readsTotal,
         long electionsTotal,
         long flushesTotal,
+        long membershipIndex,
         List<Member> members) {
     /** {@link #leaderContactMs} of a node that has never heard of a leader. */
     public static final long NEVER = -1;
     /** A value that only a leader knows, or that is unknown now. */
     public static final long UNKNOWN = -1;
+
+    /** The number of members that vote. */
+    public int voters() {
+        return (int) members.stream().filter(member -> !member.isLearner()).count();
+    }
 
     /** The member of this id. */
     public Member member(final int id) {
@@ -82,10 +89,11 @@ public record NodeStatus(
     /**
      * A member as this node sees it.
      *
-     * @param role "leader", "follower" or, while no leader is known, "unknown"
+     * @param role "leader", "follower", "learner" or, while no leader is known, "unknown"
      * @param speaks the highest {@link io.quorumlog.codec.record.Level} to which it agreed when it was connected last; 0
      *     if it never was
      * @param supports the newest level of its version, whatever its {@code max-level} is
+     * @param replaces the member that is removed once this one votes; 0 if there is none
      * @param encrypted whether the connection to it uses TLS
      */
     public record Member(
@@ -98,5 +106,12 @@ public record NodeStatus(
             long lastContactMs,
             int speaks,
             int supports,
-            boolean encrypted) {}
+            boolean encrypted,
+            int replaces) {
+        public static final String LEARNER = "learner";
+
+        public boolean isLearner() {
+            return role.equals(LEARNER);
+        }
+    }
 }

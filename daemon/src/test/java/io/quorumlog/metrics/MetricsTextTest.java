@@ -102,7 +102,8 @@ class MetricsTextTest {
                         role.equals("leader") ? 12 : NodeStatus.NEVER,
                         2,
                         2,
-                        false))
+                        false,
+                        0))
                 .toList();
         final NodeStatus status = new NodeStatus(
                 "1",
@@ -130,6 +131,7 @@ class MetricsTextTest {
                 4,
                 5,
                 6,
+                0,
                 all);
         final long[] errors = new long[ErrorCounts.CODES.size()];
         errors[ErrorCounts.CODES.indexOf("UNCERTAIN")] = 3;

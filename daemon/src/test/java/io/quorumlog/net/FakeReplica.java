@@ -7,6 +7,9 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.MemberSettings;
@@ -68,6 +71,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     volatile Map<Integer, Retained> retention = Map.of(1, Retained.ALL, 2, Retained.ALL, 3, Retained.ALL);
     volatile MemberSettings greeting;
     long turns;
+    PeerDirectory directory;
 
     FakeReplica(final int maxEntryBytes) {
         sessions = new Sessions(this, new SessionSettings(maxEntryBytes, 1_000_000_000L));
@@ -126,7 +130,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
 
     @Override
     public MemberSettings settings() {
-        return new MemberSettings(blank, 0, Level.NEWEST, Level.NEWEST, false, retention);
+        return new MemberSettings(blank, 0, Level.NEWEST, Level.NEWEST, false, retention, false);
     }
 
     @Override
@@ -445,5 +449,20 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     @Override
     public long freshRead() {
         return 0;
+    }
+
+    @Override
+    public ChangeResult changeMembers(final ChangeRequest request) {
+        throw new UnsupportedOperationException("membership changes are tested with a real replica");
+    }
+
+    @Override
+    public PeerDirectory directory() {
+        return directory;
+    }
+
+    @Override
+    public void onRemoved(final int reporter) {
+        events.add("removed by " + reporter);
     }
 }

@@ -4,7 +4,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.net.io.NetSettings;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,9 +16,9 @@ final class MembersClocksTest {
     @Test
     void replicaIsNeverHandedAClockThatTheOthersContradict() throws IOException {
         final int port = TestNode.freePort();
-        final NetSettings.Peer first = new NetSettings.Peer(1, "127.0.0.1", port);
+        final TestNode.Peer first = new TestNode.Peer(1, "127.0.0.1", port);
         final int secondPort = TestNode.freePort();
-        final NetSettings.Peer second = new NetSettings.Peer(2, "127.0.0.1", secondPort);
+        final TestNode.Peer second = new TestNode.Peer(2, "127.0.0.1", secondPort);
         try (TestNode three = new TestNode(3, first, second);
                 TestNode two = new TestNode(2, secondPort, first, three.asPeer());
                 TestNode one = new TestNode(1, port, two.asPeer(), three.asPeer())) {

@@ -864,7 +864,7 @@ class PeerLinksTest {
                 }
             });
             closer.start();
-            assertFewAttempts(closed(new TestNode(1, new NetSettings.Peer(2, "127.0.0.1", server.getLocalPort()))));
+            assertFewAttempts(closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", server.getLocalPort()))));
         }
     }
 
@@ -876,7 +876,7 @@ class PeerLinksTest {
         final int port;
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             port = server.getLocalPort();
-            node = closed(new TestNode(1, new NetSettings.Peer(2, "127.0.0.1", port)));
+            node = closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", port)));
             for (int i = 0; i < 10; i++) {
                 try (Socket socket = server.accept()) {
                     if (i % 2 == 0) {
@@ -902,7 +902,7 @@ class PeerLinksTest {
     @Test
     void peerThatAcceptsAndSaysNothingCostsFewAttempts() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            assertFewAttempts(closed(new TestNode(1, new NetSettings.Peer(2, "127.0.0.1", server.getLocalPort()))));
+            assertFewAttempts(closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", server.getLocalPort()))));
         }
     }
 
@@ -924,7 +924,7 @@ class PeerLinksTest {
     @Test
     void nameThatCannotBeFoundIsLookedUpOffTheLoop() throws IOException {
         final LogCapture capture = closed(LogCapture.begin());
-        final TestNode node = closed(new TestNode(1, new NetSettings.Peer(2, "no-such-host.invalid", 5500)));
+        final TestNode node = closed(new TestNode(1, new TestNode.Peer(2, "no-such-host.invalid", 5500)));
 
         await().atMost(TestNode.PATIENCE)
                 .until(() -> String.join("\n", capture.lines()).contains("host no-such-host.invalid does not resolve"));
@@ -935,7 +935,7 @@ class PeerLinksTest {
     @Test
     void namesAreFoundAsWell() throws IOException {
         final TestNode second = acceptor();
-        final NetSettings.Peer byName = new NetSettings.Peer(2, "localhost", second.ports.peerPort());
+        final TestNode.Peer byName = new TestNode.Peer(2, "localhost", second.ports.peerPort());
 
         closed(new TestNode(1, byName)).awaitEvents("up 2");
     }
@@ -943,7 +943,7 @@ class PeerLinksTest {
     @Test
     void anotherMemberAtThePeersAddressIsRefused() throws IOException {
         final TestNode third = closed(new TestNode(3, TestNode.nobody(1), TestNode.nobody(2)));
-        final NetSettings.Peer wrong = new NetSettings.Peer(2, "127.0.0.1", third.ports.peerPort());
+        final TestNode.Peer wrong = new TestNode.Peer(2, "127.0.0.1", third.ports.peerPort());
 
         final LogCapture capture = closed(LogCapture.begin());
         final TestNode first = closed(new TestNode(1, wrong, TestNode.nobody(3)));

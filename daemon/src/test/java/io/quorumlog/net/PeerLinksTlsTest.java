@@ -3,7 +3,6 @@ package io.quorumlog.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.net.io.TlsSettings;
 import java.io.IOException;
@@ -30,7 +29,7 @@ final class PeerLinksTlsTest extends PeerLinksTest {
         final int tlsHandshakeRecord = 0x16;
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             server.setSoTimeout((int) TestNode.PATIENCE.toMillis());
-            closed(new TestNode(1, new NetSettings.Peer(2, "127.0.0.1", server.getLocalPort())));
+            closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", server.getLocalPort())));
             try (Socket unanswered = server.accept();
                     Socket rejected = server.accept()) {
                 assertEquals(tlsHandshakeRecord, unanswered.getInputStream().read());

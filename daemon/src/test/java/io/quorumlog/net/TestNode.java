@@ -2,6 +2,8 @@ package io.quorumlog.net;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.net.io.TlsSettings;
@@ -15,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 import org.agrona.concurrent.NanoClock;
@@ -49,6 +49,13 @@ public final class TestNode implements AutoCloseable {
 
     private static final long RUNNING = Long.MIN_VALUE;
 
+    /** Another member and its peer address. */
+    record Peer(int id, String host, int port) {
+        MembersEntry.Member member() {
+            return new MembersEntry.Member(id, false, 0, host + ":" + port, host + ":1");
+        }
+    }
+
     final int id;
     final FakeReplica replica = new FakeReplica(MAX_ENTRY_BYTES);
     final ListeningPorts ports;
@@ -64,38 +71,32 @@ public final class TestNode implements AutoCloseable {
     private final NanoClock clock;
     private volatile long stoppedNs = RUNNING;
 
-    TestNode(final int id, final NetSettings.Peer... peers) throws IOException {
+    TestNode(final int id, final Peer... peers) throws IOException {
         this(id, 0, peers);
     }
 
-    TestNode(final int id, final int peerPort, final NetSettings.Peer... peers) throws IOException {
+    TestNode(final int id, final int peerPort, final Peer... peers) throws IOException {
         this(id, peerPort, SystemNanoClock.INSTANCE, peers);
     }
 
-    TestNode(final int id, final int peerPort, final NanoClock clock, final NetSettings.Peer... peers)
-            throws IOException {
+    TestNode(final int id, final int peerPort, final NanoClock clock, final Peer... peers) throws IOException {
         this(id, peerPort, clock, LONG_ELECTION_TIMEOUT_NS, peers);
     }
 
     private TestNode(
-            final int id,
-            final int peerPort,
-            final NanoClock clock,
-            final long electionTimeoutNs,
-            final NetSettings.Peer[] peers)
+            final int id, final int peerPort, final NanoClock clock, final long electionTimeoutNs, final Peer[] peers)
             throws IOException {
         this.id = id;
         this.clock = clock;
         final InetAddress address = InetAddress.getByName("127.0.0.1");
         ports = ListeningPorts.open(address, peerPort, 0);
-        final Map<Integer, NetSettings.Peer> byId =
-                Arrays.stream(peers).collect(Collectors.toMap(NetSettings.Peer::id, peer -> peer));
         final Membership membership = Membership.of(
-                IntStream.concat(IntStream.of(id), Arrays.stream(peers).mapToInt(NetSettings.Peer::id))
+                IntStream.concat(IntStream.of(id), Arrays.stream(peers).mapToInt(Peer::id))
                         .toArray());
+        replica.directory = new PeerDirectory(
+                id, membership, Arrays.stream(peers).map(Peer::member).toList());
         loop = new EventLoop(
-                new NetSettings(
-                        id, membership, byId::get, address, true, electionTimeoutNs, MAX_ENTRY_BYTES, true, false, tls),
+                new NetSettings(id, membership, address, true, electionTimeoutNs, MAX_ENTRY_BYTES, true, false, tls),
                 ports,
                 () -> stoppedNs == RUNNING ? clock.nanoTime() : stoppedNs,
                 () -> SystemEpochClock.INSTANCE.time() + lieMs);
@@ -105,7 +106,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Starts a node that drops a silent peer after a second, for tests of that timeout. */
-    static TestNode impatient(final int id, final NetSettings.Peer... peers) throws IOException {
+    static TestNode impatient(final int id, final Peer... peers) throws IOException {
         return new TestNode(id, 0, SystemNanoClock.INSTANCE, ELECTION_TIMEOUT_NS, peers);
     }
 
@@ -194,8 +195,8 @@ public final class TestNode implements AutoCloseable {
         return socket;
     }
 
-    NetSettings.Peer asPeer() {
-        return new NetSettings.Peer(id, "127.0.0.1", ports.peerPort());
+    Peer asPeer() {
+        return new Peer(id, "127.0.0.1", ports.peerPort());
     }
 
     boolean isStopped() {
@@ -213,8 +214,8 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** A peer at which nobody listens. */
-    static NetSettings.Peer nobody(final int id) throws IOException {
-        return new NetSettings.Peer(id, "127.0.0.1", freePort());
+    static Peer nobody(final int id) throws IOException {
+        return new Peer(id, "127.0.0.1", freePort());
     }
 
     static int freePort() throws IOException {

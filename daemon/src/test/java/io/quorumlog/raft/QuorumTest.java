@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.seeds.Any;
 import io.quorumlog.seeds.Seeds;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class QuorumTest {
                     .max()
                     .orElseThrow();
 
-            assertEquals(expected, new Quorum(values.length).reachedByMajority(values));
+            assertEquals(expected, quorumOf(values.length).reachedByMajority(values));
         });
     }
 
@@ -45,18 +46,18 @@ class QuorumTest {
         Seeds.run(1000, random -> {
             final long[] first = random.longs(5, 0, 10).toArray();
             final long[] second = random.longs(5, 0, 10).toArray();
-            final Quorum quorum = new Quorum(5);
+            final Quorum quorum = quorumOf(5);
             final long[] untouched = second.clone();
             quorum.reachedByMajority(first);
 
-            assertEquals(new Quorum(5).reachedByMajority(second), quorum.reachedByMajority(second));
+            assertEquals(quorumOf(5).reachedByMajority(second), quorum.reachedByMajority(second));
             assertTrue(Arrays.equals(untouched, second), "the values were changed");
         });
     }
 
     @Test
     void repeatedVoteCountsOnce() {
-        final Quorum quorum = new Quorum(5);
+        final Quorum quorum = quorumOf(5);
 
         for (int i = 0; i < 5; i++) {
             quorum.vote(2, true);
@@ -70,7 +71,7 @@ class QuorumTest {
 
     @Test
     void refusalsAreNoVotes() {
-        final Quorum quorum = new Quorum(3);
+        final Quorum quorum = quorumOf(3);
 
         quorum.vote(0, true);
         quorum.vote(1, false);
@@ -84,7 +85,7 @@ class QuorumTest {
     /** The refusal of an earlier round of pre-votes may come late, and must not hide the answer to this one. */
     @Test
     void lateRefusalTakesNoVoteBackAndHidesNone() {
-        final Quorum quorum = new Quorum(3);
+        final Quorum quorum = quorumOf(3);
 
         quorum.vote(0, true);
         quorum.vote(1, false);
@@ -98,11 +99,15 @@ class QuorumTest {
 
     @Test
     void votesAreNamedByMember() {
-        final Quorum quorum = new Quorum(3);
+        final Quorum quorum = quorumOf(3);
 
         quorum.vote(0, true);
         quorum.vote(2, true);
 
-        assertEquals("votes 4,9 of 3", quorum.votes(Membership.of(4, 7, 9)));
+        assertEquals("votes 4,9 of 3", quorum.votes(new MemberSlots(Membership.of(4, 7, 9))));
+    }
+
+    private static Quorum quorumOf(final int voters) {
+        return new Quorum(IntStream.range(0, voters).toArray());
     }
 }

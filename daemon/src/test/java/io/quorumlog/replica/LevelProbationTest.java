@@ -12,7 +12,8 @@ class LevelProbationTest {
         final int older = Level.NEWEST - 1;
         final ScriptedCluster cluster = new ScriptedCluster(
                 3,
-                own -> new MemberSettings(own.blank(), own.electionTimeoutNs(), older, older, true, own.retention()));
+                own -> new MemberSettings(
+                        own.blank(), own.electionTimeoutNs(), older, older, true, own.retention(), false));
 
         cluster.connect(cluster.members); // Now all report the newest version.
         cluster.run(ScriptedCluster.LEVEL_PROBATION_MS - 1);

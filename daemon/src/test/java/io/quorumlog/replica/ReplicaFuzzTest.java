@@ -127,7 +127,8 @@ final class ReplicaFuzzTest {
                 null,
                 nowNs);
         for (int id = 2; id <= 3; id++) {
-            replica.onPeerGreeting(id, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, Map.of()));
+            replica.onPeerGreeting(
+                    id, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, Map.of(), false));
             replica.onPeerConnection(id, true);
         }
     }

@@ -81,16 +81,16 @@ class RetentionTest {
     }
 
     private void greet(final int member, final Map<Integer, Retained> settings) {
-        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, settings));
+        peers.onGreeting(member, new MemberSettings(false, 0, Level.NEWEST, Level.NEWEST, false, settings, false));
     }
 
     private void leadWithoutKnowingTheOthers(final long retainBytes, final long retainMs, final int files) {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices);
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
-        peers = new PeerSettings(config, log, nobody);
+        peers = new PeerSettings(config, log, config.newDirectory(), nobody);
         retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
-        final Levels levels = new Levels(config(0, 0, 1), log, peers, identity, nowNs);
+        final Levels levels = new Levels(config(0, 0, 1), log, config.newDirectory(), peers, identity, nowNs);
         raft = new Raft(
                 new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,

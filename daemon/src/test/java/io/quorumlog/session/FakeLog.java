@@ -8,6 +8,8 @@ import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogFixture;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
@@ -419,6 +421,7 @@ class FakeLog implements ReplicatedLog {
                 9,
                 10,
                 11,
+                0,
                 List.of(member(1), member(2), member(3)));
     }
 
@@ -434,7 +437,8 @@ class FakeLog implements ReplicatedLog {
                 id == 1 ? 0 : 17,
                 speaks[id - 1],
                 speaks[id - 1],
-                id == 3);
+                id == 3,
+                0);
     }
 
     @Override
@@ -468,5 +472,10 @@ class FakeLog implements ReplicatedLog {
     @Override
     public long freshRead() {
         return 0;
+    }
+
+    @Override
+    public ChangeResult changeMembers(final ChangeRequest request) {
+        throw new UnsupportedOperationException("membership changes are tested with a real replica");
     }
 }

@@ -99,6 +99,21 @@ public enum Command {
             .needs(Permission.ADMIN)
             .flags(LEADER_ONLY, IN_CLI)
             .help("id", "transfers leadership to a member and waits until it leads")),
+    ADD(arguments(3, 3)
+            .first("id")
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, IN_CLI)
+            .help("id peer client", "adds a member with these addresses, or changes a member's addresses")),
+    REMOVE(arguments(1, 1)
+            .first("id")
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, IN_CLI)
+            .help("id", "removes a member for good")),
+    REPLACE(arguments(4, 4)
+            .first("old")
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, IN_CLI)
+            .help("old new peer client", "adds a member, and removes the old one once the new one votes")),
     TRIM(arguments(1, 1)
             .first("index")
             .needs(Permission.ADMIN)

@@ -21,6 +21,7 @@ public final class FrameReader {
     private final KeepAlive keepAlive = new KeepAlive();
     private final StartLog startLog = new StartLog();
     private final ReadIndexMessage readIndex = new ReadIndexMessage();
+    private final MembersMessage members = new MembersMessage();
     private final ClockReading clockReading = new ClockReading();
 
     public FrameReader(final PeerLimits limits) {
@@ -86,6 +87,7 @@ public final class FrameReader {
             case MessageKind.KEEP_ALIVE -> keepAlive;
             case MessageKind.START_LOG -> startLog;
             case MessageKind.READ_INDEX -> readIndex;
+            case MessageKind.MEMBERS -> members;
             case MessageKind.CLOCK_READING -> clockReading;
             default -> null;
         };

@@ -34,7 +34,8 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * {@code speaks} is the highest {@link Level} to which the sender agrees, {@code level} that of its log as far as it
- * knows it to be committed. {@code membersIndex} is kept for changes of membership, and 1.
+ * knows it to be committed. {@code membersIndex} is the index of the newest membership that the sender knows, or 1 if
+ * the members have never changed.
  *
  * <p>Version 0.2 ends there. Later versions add:
  *
@@ -90,6 +91,8 @@ public final class Handshake extends PeerMessage {
     private static final int REFUSES_DOUBLE = 2;
     private static final int PAGE_CACHE = 4;
     private static final int NEW_CLUSTER = 8;
+    private static final int JOINING = 16;
+    private static final int RECEIVER_REMOVED = 32;
 
     public Handshake() {
         super(MessageKind.HANDSHAKE, LENGTH);
@@ -200,6 +203,30 @@ public final class Handshake extends PeerMessage {
         shortAt(levels + SIZE_OF_SHORT, level);
         longAt(levels + 2 * SIZE_OF_SHORT, 1);
         frameLength(levels + LEVELS_LENGTH);
+        return this;
+    }
+
+    /** The index of the newest membership that the sender knows; 1 if the members have never changed. */
+    public long membersIndex() {
+        final int levels = levelsOffset();
+        return frameLength() < levels + LEVELS_LENGTH ? 1 : Math.max(1, longAt(levels + 2 * SIZE_OF_SHORT));
+    }
+
+    /** Whether the sender has the setting {@code join}, so that its member IDs need not be the cluster's. */
+    public boolean isJoining() {
+        return flag(FLAGS_OFFSET, JOINING);
+    }
+
+    /** Whether the sender ends the connection because the receiver was removed from the cluster. */
+    public boolean isReceiverRemoved() {
+        return flag(FLAGS_OFFSET, RECEIVER_REMOVED);
+    }
+
+    /** Sets the fields about membership changes; after {@link #levels}. */
+    public Handshake membership(final long index, final boolean isJoining, final boolean isReceiverRemoved) {
+        longAt(levelsOffset() + 2 * SIZE_OF_SHORT, index);
+        flag(FLAGS_OFFSET, JOINING, isJoining);
+        flag(FLAGS_OFFSET, RECEIVER_REMOVED, isReceiverRemoved);
         return this;
     }
 

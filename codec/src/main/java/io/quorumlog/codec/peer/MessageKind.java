@@ -11,6 +11,7 @@ public final class MessageKind {
     public static final byte KEEP_ALIVE = 7;
     public static final byte START_LOG = 8;
     public static final byte READ_INDEX = 9;
+    public static final byte MEMBERS = 10;
     public static final byte CLOCK_READING = 11;
 
     private MessageKind() {}

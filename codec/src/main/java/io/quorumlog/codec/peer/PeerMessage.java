@@ -34,6 +34,7 @@ public abstract sealed class PeerMessage
                 KeepAlive,
                 StartLog,
                 ReadIndexMessage,
+                MembersMessage,
                 ClockReading {
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + SIZE_OF_INT;

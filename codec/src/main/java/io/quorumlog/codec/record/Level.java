@@ -12,8 +12,10 @@ public final class Level {
     public static final int RETENTION = 2;
     /** The replicated table, exactly-once writers and atomic batches. */
     public static final int WRITERS = 3;
+    /** Membership changes. */
+    public static final int MEMBERSHIP = 4;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = WRITERS;
+    public static final int NEWEST = MEMBERSHIP;
 
     private Level() {}
 }

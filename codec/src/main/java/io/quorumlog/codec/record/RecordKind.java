@@ -21,8 +21,10 @@ public final class RecordKind {
     public static final byte TABLE = 6;
     /** Every row of the table has been written since the index in the payload. Its own index means an empty table. */
     public static final byte CHECKPOINT = 7;
+    /** All members of the cluster: a {@link MembersEntry}. In force as soon as it is appended. */
+    public static final byte MEMBERS = 8;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = CHECKPOINT;
+    public static final byte LAST_ENTRY_KIND = MEMBERS;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -52,6 +54,7 @@ public final class RecordKind {
         new Row("trim", 2, Long.BYTES),
         new Row("table", 3, ANY_LENGTH),
         new Row("checkpoint", 3, Long.BYTES),
+        new Row("members", 4, ANY_LENGTH),
     };
 
     private RecordKind() {}
@@ -66,6 +69,9 @@ public final class RecordKind {
             final byte kind, final DirectBuffer payload, final int offset, final int payloadLength) {
         if (kind == TABLE) {
             return TableEntry.isWellFormed(payload, offset, payloadLength);
+        }
+        if (kind == MEMBERS) {
+            return MembersEntry.decode(payload, offset, payloadLength) != null;
         }
         final int expected = isEntry(kind) ? ENTRIES[kind - CLIENT].payloadLength() : ANY_LENGTH;
         return expected == ANY_LENGTH || expected == payloadLength;

@@ -582,7 +582,8 @@ final class SimNode implements ReplicaEnvironment {
                         all.speaks(),
                         all.supports(),
                         all.isNewCluster(),
-                        Map.of(id, retained))
+                        Map.of(id, retained),
+                        all.haveMembersChanged())
                 : all;
     }
 

@@ -101,6 +101,8 @@ final class StatusReport {
         key("level").append(status.level().now());
         key("speaks").append(status.level().speaks());
         key("level_rises_in_ms").append(known(status.level().risesInMs()));
+        key("membership_index").append(status.membershipIndex());
+        key("voters").append(status.voters());
     }
 
     private void log() {
@@ -147,6 +149,12 @@ final class StatusReport {
             text.append(",speaks=").append(member.speaks() == 0 ? "" : member.speaks());
             if (member.id() != status.nodeId()) {
                 text.append(",tls=").append(member.encrypted() ? "yes" : "no");
+            }
+            if (member.replaces() != 0) {
+                text.append(",replaces=").append(member.replaces());
+            }
+            if (member.isLearner()) {
+                text.append(",role=").append(member.role());
             }
         }
     }

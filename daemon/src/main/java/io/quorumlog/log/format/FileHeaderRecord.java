@@ -39,7 +39,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code file} is the file's own number. {@code prevIndex}, {@code prevTerm} and {@code prevTimestamp} describe the
  * last entry before the file, and are 0 if there is none. {@code prevPosition} is the position of the previous file's
  * last record (its {@code FILE_INDEX}), or -1 in the first file of a new log. The cluster ID is zero until its entry is
- * committed. {@code flushedBefore} is as in {@link HardStateRecord}. The member IDs are in ascending order.
+ * committed. {@code flushedBefore} is as in {@link HardStateRecord}. The member IDs are in ascending order. They
+ * are those of the founders, or the configured ones while the cluster ID is zero.
  *
  * <p>The fields after the IDs exist from format 2 on. Bit 0 of {@code flags} means that this file resets the log to a
  * snapshot: its {@code FILE_STATE} is the next record, {@code prevIndex} and the related fields come from that record,
@@ -116,7 +117,7 @@ public final class FileHeaderRecord {
         target.putLong(offset + CLUSTER_ID_LOW_OFFSET, cluster == null ? 0 : cluster.low(), LITTLE_ENDIAN);
         target.putLong(offset + FLUSHED_BEFORE_OFFSET, flushedBefore, LITTLE_ENDIAN);
         target.putLong(offset + PREV_POSITION_OFFSET, prevPosition, LITTLE_ENDIAN);
-        final Membership members = identity.membership();
+        final Membership members = cluster == null ? identity.membership() : cluster.membership();
         target.putShort(offset + MEMBER_COUNT_OFFSET, (short) members.size(), LITTLE_ENDIAN);
         final int length = MEMBERS_OFFSET + ClusterIdentity.encodeMembers(members, target, offset + MEMBERS_OFFSET);
         if (format == Level.FIRST) {

@@ -3,7 +3,7 @@ package io.quorumlog.log.format;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.raft.Membership;
 
-/** The owner of a log: a node's ID, and the members of its cluster, including itself. */
+/** The owner of a log: a node's ID, and the configured or founding members, which a node that joined later is not among. */
 public record NodeIdentity(int nodeId, Membership membership) {
     public NodeIdentity {
         if (!isValid(nodeId, membership)) {
@@ -12,7 +12,7 @@ public record NodeIdentity(int nodeId, Membership membership) {
     }
 
     public static boolean isValid(final int nodeId, final Membership membership) {
-        return membership.size() <= Handshake.MAX_MEMBERS && membership.contains(nodeId);
+        return membership.size() <= Handshake.MAX_MEMBERS && membership.size() > 0 && nodeId > 0;
     }
 
     @Override

@@ -7,7 +7,8 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.raft.Membership;
 
 /**
- * Checks the log's owner: every file header and the bootstrap entry must agree. At startup the node supplies the
+ * Checks the log's owner: every file header must name the same node. Unless members have changed, the headers and
+ * the bootstrap entry must also name the same members. At startup the node supplies the
  * expected identity; a survey takes it from the first header. Single-threaded.
  */
 final class LogOwner {
@@ -16,17 +17,22 @@ final class LogOwner {
     /** Where the identity comes from, for messages. */
     private String source;
 
+    private final boolean isSurvey;
+    /** Describes the first file that names other members; null if there is none. */
+    private String mismatch;
+
     /** @param expected null to take the identity from the first header */
     LogOwner(final StoredFiles files, final NodeIdentity expected) {
         this.files = files;
         identity = expected;
+        isSurvey = expected == null;
         source = "the setting";
     }
 
     /**
      * Checks a header in a supported format.
      *
-     * @throws ForeignLogException if the header belongs to another node or cluster
+     * @throws ForeignLogException if the header belongs to another node
      */
     void checkHeader(final int file, final FileHeaderRecord header) {
         if (identity == null) {
@@ -49,11 +55,31 @@ final class LogOwner {
         return new NodeIdentity(header.nodeId(), members);
     }
 
-    /** Checks the membership recorded in a file. */
+    /** Notes the membership recorded in a file, for {@link #checkFounders}. */
     void checkMembers(final int file, final Membership members) {
-        if (!members.equals(identity.membership())) {
-            throw new ForeignLogException(files.name(file) + " belongs to a cluster with members " + members + ", but "
-                    + source + " names members " + identity.membership());
+        if (mismatch == null && !members.equals(identity.membership())) {
+            mismatch = files.name(file) + " belongs to a cluster with members " + members + ", but " + source
+                    + " names members " + identity.membership();
+        }
+    }
+
+    /**
+     * Called once the log is read, because only then is it known whether members have changed.
+     *
+     * @param newest the log's newest membership; null if it is empty
+     * @throws ForeignLogException if the log belongs to a cluster with other members
+     */
+    void checkFounders(final Membership newest) {
+        if (mismatch == null || identity.membership().isJoining() || (newest != null && newest.isChanged())) {
+            return;
+        }
+        if (!isSurvey) {
+            throw new ForeignLogException(
+                    mismatch + ": members change with ADD and REMOVE, and a node that is added" + " needs join=true");
+        }
+        // A node that is still joining has not received the entry that adds it.
+        if (newest == null || newest.contains(identity.nodeId())) {
+            throw new ForeignLogException(mismatch);
         }
     }
 }

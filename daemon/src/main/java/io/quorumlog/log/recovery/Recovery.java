@@ -81,6 +81,7 @@ public final class Recovery {
     private final StoredRecord stored;
     private final RecordReplay replay;
     private final TornTail tornTail;
+    private final LogOwner owner;
     private final NodeIdentity identity;
     /** Position of an incomplete atomic batch that an earlier pass has found at the end of the log. */
     private long tornBatch = RecordStream.NONE;
@@ -109,7 +110,7 @@ public final class Recovery {
             together++;
         }
         numbers = Arrays.copyOf(foundNumbers, together);
-        final LogOwner owner = new LogOwner(files, identity);
+        owner = new LogOwner(files, identity);
         stored = new StoredRecord(files);
         replay = new RecordReplay(files, owner, stored, observer, isVerification);
         tornTail = new TornTail(files, numbers, new EvidenceSearch(files, owner, stored), replay);
@@ -260,8 +261,13 @@ public final class Recovery {
 
     private RecoveredLog run() {
         try {
-            return read();
+            final RecoveredLog recovered = read();
+            checkFounders();
+            return recovered;
         } catch (final DamagedLogException e) {
+            if (filesRead == ALL) {
+                checkFounders(); // Another cluster's log must not be repaired.
+            }
             final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
             if (replay.isInBatch()) {
                 throw new DamagedLogException(
@@ -460,6 +466,13 @@ public final class Recovery {
             return fileHeader.format() > FileHeaderRecord.NEWEST_FORMAT
                     || fileHeader.file() != numbers[next]
                     || fileHeader.prevPosition() <= replay.lastPosition();
+        }
+    }
+
+    /** A verification reads only the oldest files, which may precede the first membership change. */
+    private void checkFounders() {
+        if (!isVerification) {
+            owner.checkFounders(replay.state().membership());
         }
     }
 }

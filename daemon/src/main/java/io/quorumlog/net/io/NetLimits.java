@@ -1,6 +1,7 @@
 package io.quorumlog.net.io;
 
 import io.quorumlog.codec.peer.Handshake;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.ReplyOutput;
 import java.util.concurrent.TimeUnit;
 
@@ -171,6 +172,9 @@ public final class NetLimits {
 
     /** Maximum number of connections on the peer port that have not identified themselves, descriptors permitting. */
     public static final int MAX_UNIDENTIFIED_PEERS = 64;
+    /** Maximum number of peer connections: the other members of the largest cluster, and two that are leaving. */
+    static final int MAX_PEERS = MembersEntry.MAX_MEMBERS + 1;
+
     /** Maximum size of a peer connection's first frame: a handshake, with room for future versions. */
     public static final int MAX_HANDSHAKE_BYTES = 1024;
     /** Timeout for connecting to a peer, and separately for the peer handshake. */
@@ -193,6 +197,8 @@ public final class NetLimits {
 
     /** Minimum interval between connection attempts to a peer, which allows at most ten per second. */
     public static final long SHORTEST_REDIAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How long the member with the higher ID leaves it to the other one to connect, where both may. */
+    public static final long SECOND_DIALER_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
     /** Initial backoff after a failed attempt. It doubles with each further failure. */
     public static final long FIRST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Maximum backoff, kept short so that a peer is reconnected soon after it returns. */

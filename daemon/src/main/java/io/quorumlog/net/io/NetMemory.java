@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
  * Divides up the memory for socket buffers. The JVM limits direct memory, and exceeding that limit is fatal to the
  * node. The sum of all budgets therefore stays below it, whatever clients and peers do at the same time.
  *
+ * @param maxPeers the number of peer connections that have room
  * @param peerInputBytes input buffer size of one peer connection
  * @param peerOutputBytes output buffer size of one peer connection
  * @param largeInputBytes budget for the unparsed bytes of all requests that are too large for the shared buffer
@@ -17,7 +18,12 @@ import java.lang.management.ManagementFactory;
  * @param outputBytes budget for the queued replies of all clients
  */
 public record NetMemory(
-        int peerInputBytes, int peerOutputBytes, long largeInputBytes, long smallInputBytes, long outputBytes) {
+        int maxPeers,
+        int peerInputBytes,
+        int peerOutputBytes,
+        long largeInputBytes,
+        long smallInputBytes,
+        long outputBytes) {
     /**
      * Reserved for the shared input buffer, unidentified peer connections, and the log's read buffers, not counting its
      * largest record.
@@ -33,6 +39,9 @@ public record NetMemory(
 
     /** Additional memory for TLS: code, classes and records in flight. Measured at 10 to 30 MiB under load. */
     private static final long TLS_BYTES = 32L * 1024 * 1024;
+
+    /** Peers that get memory before clients get more than their minimum, so that a cluster can grow to five. */
+    private static final int RESERVED_PEERS = 4;
 
     private static final long LEAST_OUTPUT_BYTES = 4L * 1024 * 1024;
 
@@ -50,28 +59,34 @@ public record NetMemory(
         final int peerOutputBytes = BufferPool.capacityFor(NetLimits.PEER_OUTPUT_BYTES + frameBytes);
         final int requestBytes = BufferPool.capacityFor(new RequestParser(settings.maxEntryBytes()).maxRequestBytes());
 
-        final long peersBytes = settings.peers().size()
-                * ((long) peerInputBytes + peerOutputBytes + NetLimits.FIRST_OUTPUT_CHUNK_BYTES);
-        final long fixedBytes =
-                peersBytes + RESERVED_BYTES + settings.peerLimits().maxRecordBytes() + 2 * NetLimits.CACHED_BYTES;
+        final long peerBytes = (long) peerInputBytes + peerOutputBytes + NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
+        final int peers = settings.peerIds().length;
+        final long configuredBytes = peers * peerBytes
+                + RESERVED_BYTES
+                + settings.peerLimits().maxRecordBytes()
+                + 2 * NetLimits.CACHED_BYTES;
         // Allow two maximum-size requests at a time. With less, one client that is slow to finish its request would
         // lock out the others.
         final long leastLarge = 2L * requestBytes;
-        final long leastBytes = fixedBytes + leastLarge + leastLarge / SMALL_SHARE + LEAST_OUTPUT_BYTES;
+        final long leastBytes = configuredBytes + leastLarge + leastLarge / SMALL_SHARE + LEAST_OUTPUT_BYTES;
         if (directBytes < leastBytes) {
             throw new IOException("max-entry-bytes=" + settings.maxEntryBytes() + " with "
-                    + settings.peers().size() + " peers needs " + inMebibytes(leastBytes)
+                    + settings.peerIds().length + " peers needs " + inMebibytes(leastBytes)
                     + " MiB of direct memory, but only " + directBytes / (1024 * 1024)
                     + " MiB are available: the limit is the lower of -XX:MaxDirectMemorySize and the memory of"
                     + " this machine or container minus -Xmx and "
                     + OTHER_BYTES / (1024 * 1024) + " MiB for the JVM and log buffers");
         }
+        final long sparePeers = Math.min(Math.max(0, RESERVED_PEERS - peers), (directBytes - leastBytes) / peerBytes);
+        final long fixedBytes = configuredBytes + sparePeers * peerBytes;
         final long half = (directBytes - fixedBytes) / 2;
         final long large =
                 Math.max(leastLarge, Math.min(NetLimits.ALL_LARGE_INPUT_BYTES, half * SMALL_SHARE / (SMALL_SHARE + 1)));
         final long inputs = large + large / SMALL_SHARE;
         final long outputs = Math.min(NetLimits.ALL_OUTPUT_BYTES, directBytes - fixedBytes - inputs);
-        return new NetMemory(peerInputBytes, peerOutputBytes, large, inputs - large, outputs);
+        final long furtherPeers = (directBytes - fixedBytes - inputs - outputs) / peerBytes;
+        final int maxPeers = (int) Math.min(NetLimits.MAX_PEERS, peers + sparePeers + furtherPeers);
+        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, inputs - large, outputs);
     }
 
     private static long inMebibytes(final long bytes) {

@@ -3,16 +3,13 @@ package io.quorumlog.net.io;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.raft.Membership;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 
 /**
  * A node's network settings.
  *
  * @param nodeId this member's ID, 1 to 65535
- * @param membership all members, including this one
- * @param addresses looks up another member by ID
+ * @param membership the configured members, including this one
  * @param bindAddress the address on which both ports listen
  * @param pinSource whether peer connections use {@code bindAddress} as their source address. True only if the operator
  *     gave that address explicitly, as an IP literal or with {@code bind}, because an address that a host name happens
@@ -26,7 +23,6 @@ import java.util.function.IntFunction;
 public record NetSettings(
         int nodeId,
         Membership membership,
-        IntFunction<Peer> addresses,
         InetAddress bindAddress,
         boolean pinSource,
         long electionTimeoutNs,
@@ -45,13 +41,6 @@ public record NetSettings(
     /** Maximum amount by which the silence timeout exceeds the election timeout. */
     private static final long SILENCE_BEYOND_ELECTION_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * Another member and its peer address.
-     *
-     * @param host a host name, or an IP literal without brackets
-     */
-    public record Peer(int id, String host, int port) {}
-
     /** @throws IllegalArgumentException for values that configuration validation should have rejected */
     public NetSettings {
         if (electionTimeoutNs <= 0) {
@@ -62,9 +51,9 @@ public record NetSettings(
         }
     }
 
-    /** Returns the other members in ascending order of IDs. Allocates. */
-    public List<Peer> peers() {
-        return membership.ids().filter(id -> id != nodeId).mapToObj(addresses).toList();
+    /** Returns the IDs of the other configured members in ascending order. Allocates. */
+    public int[] peerIds() {
+        return membership.ids().filter(id -> id != nodeId).toArray();
     }
 
     public int electionTimeoutMs() {

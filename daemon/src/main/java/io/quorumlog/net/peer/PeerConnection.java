@@ -55,6 +55,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private long theirClusterLow;
 
+    private int theirId;
     private long theirIncarnation;
     /** The peer's setting; 0 if it has not reported it. */
     private int theirMaxEntryBytes;
@@ -214,7 +215,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void sendHandshake(final boolean refusesDuplicate) {
         final MutableDirectBuffer buffer = output.claim(Handshake.MAX_LENGTH);
-        commit(links.peerHandshake().encode(buffer, output.claimedOffset(), refusesDuplicate), links.nowNs());
+        commit(links.peerHandshake().encode(buffer, output.claimedOffset(), theirId, refusesDuplicate), links.nowNs());
         hasNamedCluster = links.peerHandshake().isClusterKnown();
     }
 
@@ -227,12 +228,20 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             return;
         }
         sendHandshake(false);
-        final String reason = links.peerHandshake().clusterRefusal(link.id(), theirClusterHigh, theirClusterLow);
+        final String reason = links.peerHandshake()
+                .clusterRefusal(link.id(), theirClusterHigh, theirClusterLow, theirSettings.blank());
         if (reason != null) {
             // The peer must be able to see the reason, as with the initial handshake.
             writeAtOnce();
             close("refused: " + reason);
         }
+    }
+
+    /** Tells the peer that it was removed, and disconnects. If the message is lost, its next handshake is told the same. */
+    void onRemoved() {
+        sendHandshake(false);
+        writeAtOnce();
+        close("it was removed from the cluster");
     }
 
     /** Writes a final small frame before the connection is closed. If the socket is full, the frame is lost. */
@@ -391,7 +400,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    private void onMessage(final PeerMessage message) {
+    private void onMessage(final PeerMessage message) throws IOException {
         switch (stage) {
             case PEER_HANDSHAKE -> {
                 if (message instanceof Handshake handshake) {
@@ -408,6 +417,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private void onHandshake(final Handshake handshake) {
 
+        theirId = handshake.from();
         theirIncarnation = handshake.incarnation();
         if (isDialed) {
             check(handshake);
@@ -415,8 +425,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             becomeUp();
             return;
         }
-        final int from = handshake.from();
-        sendHandshake(links.peerHandshake().isDuplicateProcess(from, handshake.incarnation()));
+        sendHandshake(links.peerHandshake().isDuplicateProcess(theirId, handshake.incarnation()));
         try {
             check(handshake);
         } catch (final ProtocolException e) {
@@ -424,7 +433,6 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             writeAtOnce();
             throw e;
         }
-        link = links.link(from);
         stage = Stage.CONFIRMING;
     }
 
@@ -433,6 +441,13 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
      * ID.
      */
     private void check(final Handshake handshake) {
+        if (link != null
+                && handshake.from() == link.id()
+                && links.peerHandshake().reportsRemoval(handshake)) {
+            links.checkCertificate(handshake.from(), transport().certificate());
+            links.replica().onRemoved(handshake.from());
+            throw new ProtocolException("this node was removed from the cluster");
+        }
         final String reason = links.peerHandshake().refusal(handshake, isDialed ? link : null);
         if (reason != null) {
             throw new ProtocolException("refused: " + reason);
@@ -450,12 +465,19 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         theirClusterLow = handshake.clusterIdLow();
     }
 
-    private void onConfirmation(final PeerMessage message) {
-        if (!(message instanceof KeepAlive) || message.from() != link.id()) {
+    private void onConfirmation(final PeerMessage message) throws IOException {
+        if (!(message instanceof KeepAlive) || message.from() != theirId) {
             throw new ProtocolException("expected a handshake confirmation, but got " + message);
         }
-        if (links.peerHandshake().isDuplicateProcess(link.id(), theirIncarnation)) {
-            throw new ProtocolException("another process has connected as member " + link.id() + " meanwhile");
+        if (links.peerHandshake().isDuplicateProcess(theirId, theirIncarnation)) {
+            throw new ProtocolException("another process has connected as member " + theirId + " meanwhile");
+        }
+        if (links.replica().directory().isRemoved(theirId) || !links.hasRoomFor(theirId)) {
+            throw new ProtocolException("member " + theirId + " is no longer admitted");
+        }
+        link = links.linkFor(theirId);
+        if (link.isFirstDialer() && link.current() != null && link.current().isDialed) {
+            throw new IOException("both sides have connected"); // Not worth logging.
         }
         final Chunk larger = links.takeInput();
         larger.buffer.putBytes(0, input.buffer, input.head, input.length());

@@ -2,25 +2,26 @@ package io.quorumlog.net.peer;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.NetSettings;
-import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaPort;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.status.Endpoint;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
 
 /** Encodes this member's handshake, and validates the handshake of the remote end. */
 final class PeerHandshake {
     private final int nodeId;
-    private final Membership members;
     private final NetSettings settings;
     private final PeerLinks links;
     private final ReplicaPort replica;
@@ -29,17 +30,18 @@ final class PeerHandshake {
 
     PeerHandshake(final NetSettings settings, final PeerLinks links, final ReplicaPort replica) {
         this.nodeId = settings.nodeId();
-        this.members = settings.membership();
         this.settings = settings;
         this.links = links;
         this.replica = replica;
     }
 
     /**
+     * @param to the receiver's ID; 0 if it has not identified itself yet
      * @param refusesDuplicate whether this responds to a {@link #isDuplicateProcess duplicate process}
      * @return the frame's length
      */
-    int encode(final MutableDirectBuffer buffer, final int offset, final boolean refusesDuplicate) {
+    int encode(final MutableDirectBuffer buffer, final int offset, final int to, final boolean refusesDuplicate) {
+        final PeerDirectory directory = replica.directory();
         final MemberSettings own = replica.settings();
         final Retained retention = own.retention().get(nodeId);
         handshake
@@ -48,8 +50,9 @@ final class PeerHandshake {
                 .blank(replica.isBlank())
                 .refusesDouble(refusesDuplicate)
                 .incarnation(incarnation)
-                .members(members.ids().toArray())
+                .members(directory.allIds())
                 .levels(replica.speaks(), replica.level())
+                .membership(directory.index(), directory.isJoining(), directory.isRemoved(to))
                 .settings(settings.maxEntryBytes(), settings.electionTimeoutMs(), !settings.fsync())
                 .retention(retention.bytes(), retention.ms())
                 .extension(own.supports(), own.isNewCluster(), retention.freeBytes());
@@ -79,7 +82,8 @@ final class PeerHandshake {
                 theirs.speaks(),
                 theirs.supports(),
                 theirs.isNewCluster(),
-                retention);
+                retention,
+                theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX);
     }
 
     /**
@@ -92,8 +96,15 @@ final class PeerHandshake {
             return "the peer uses protocol version " + theirs.protocolVersion() + ", but this member uses "
                     + Handshake.PROTOCOL_VERSION;
         }
-        if (!hasOurMembers(theirs)) {
-            return "the peer's cluster has members " + membersOf(theirs) + ", but this cluster has " + members;
+        final PeerDirectory directory = replica.directory();
+        final boolean isDynamic =
+                directory.isDynamic() || theirs.isJoining() || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+        final String foreign =
+                clusterRefusal(theirs.from(), theirs.clusterIdHigh(), theirs.clusterIdLow(), theirs.isBlank());
+        final String stranger =
+                directory.refusal(theirs.from(), membersOf(theirs), theirs.membersIndex(), theirs.isJoining());
+        if (stranger != null && !isDynamic) {
+            return stranger;
         }
         if (theirs.from() == nodeId) {
             return "the peer claims to be member " + theirs.from() + ", which is this member's ID";
@@ -101,16 +112,15 @@ final class PeerHandshake {
         if (dialed != null && theirs.from() != dialed.id()) {
             return "member " + theirs.from() + " answers at the address of member " + dialed.id();
         }
-        final PeerLink link = links.link(theirs.from());
-        if (link == null) {
-            return "member " + theirs.from() + " is not in this cluster";
-        }
-        if (dialed == null && link.dials()) {
+        if (dialed == null && !isDynamic && nodeId < theirs.from()) {
             return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
         }
-        final String foreign = clusterRefusal(theirs.from(), theirs.clusterIdHigh(), theirs.clusterIdLow());
-        if (foreign != null) {
-            return foreign;
+        if (foreign != null || stranger != null) {
+            return foreign != null ? foreign : stranger;
+        }
+        if (!links.hasRoomFor(theirs.from())) {
+            return "this member has memory for only " + links.maxPeers() + " peers: give it more memory or a higher"
+                    + " -XX:MaxDirectMemorySize";
         }
         final String tooOld = replica.levelRefusal(theirs.speaks(), theirs.supports());
         if (tooOld != null) {
@@ -126,7 +136,8 @@ final class PeerHandshake {
         }
         if (dialed == null && isDuplicateProcess(theirs.from(), theirs.incarnation())) {
             return "another process is connected as member " + theirs.from() + ", from "
-                    + link.current().address() + ": if one of the two runs on a copy of the other's data, stop it";
+                    + links.link(theirs.from()).current().address()
+                    + ": if one of the two runs on a copy of the other's data, stop it";
         }
         if (dialed != null && theirs.refusesDouble()) {
             return "member " + theirs.from() + " is connected with another process that runs as member " + nodeId
@@ -147,16 +158,24 @@ final class PeerHandshake {
 
     /**
      * Returns the reason why a member cannot belong to this cluster, or null if it can. The IDs may differ only while
-     * one side does not know its cluster ID yet, in which case both halves are 0.
+     * one side does not know its cluster ID yet, in which case both halves are 0, or while a blank member has not yet learned of
+     * a recovery from a lost majority, which replaces the upper half.
      */
-    String clusterRefusal(final int member, final long theirHigh, final long theirLow) {
+    String clusterRefusal(final int member, final long theirHigh, final long theirLow, final boolean isTheirsBlank) {
         final long high = replica.clusterIdHigh();
         final long low = replica.clusterIdLow();
         if (!isClusterKnown() || (theirHigh | theirLow) == 0 || theirHigh == high && theirLow == low) {
             return null;
         }
+        if (theirLow == low && (isTheirsBlank || replica.isBlank())) {
+            return null;
+        }
         return "member " + member + " belongs to cluster " + ClusterIdentity.idText(theirHigh, theirLow)
-                + ", but this member belongs to " + ClusterIdentity.idText(high, low);
+                + ", but this member belongs to " + ClusterIdentity.idText(high, low)
+                + (theirLow == low
+                        ? ": the cluster was recreated with --survivor, so stop each old member, and add its machine"
+                                + " again with an empty data directory and a new ID"
+                        : "");
     }
 
     /**
@@ -164,22 +183,28 @@ final class PeerHandshake {
      * certificate. Names are compared, never resolved.
      */
     String certificateRefusal(final int member, final X509Certificate certificate) {
-        final String host = links.link(member).host();
-        if (certificate == null || CertificateNames.isFor(certificate, host)) {
+        if (certificate == null || isFor(certificate, member)) {
             return null;
         }
-        return "its certificate is for " + CertificateNames.describe(certificate) + ", not for host " + host
-                + " of member " + member;
+        return "its certificate is for " + CertificateNames.describe(certificate) + ", "
+                + hosts(member)
+                        .findFirst()
+                        .map(host -> "not for host " + host + " of member " + member)
+                        .orElse("but this node does not know the host of member " + member + ": add it to cluster");
     }
 
     /** Whether a certificate is for the host of any other member. */
     boolean isOfMember(final X509Certificate certificate) {
-        for (final NetSettings.Peer peer : settings.peers()) {
-            if (CertificateNames.isFor(certificate, peer.host())) {
-                return true;
-            }
-        }
-        return false;
+        return replica.directory().knownIds().anyMatch(member -> isFor(certificate, member));
+    }
+
+    private boolean isFor(final X509Certificate certificate, final int member) {
+        return hosts(member).anyMatch(host -> CertificateNames.isFor(certificate, host));
+    }
+
+    private Stream<String> hosts(final int member) {
+        return replica.directory().peerAddresses(member).stream()
+                .map(address -> Endpoint.of(address).host());
     }
 
     /** Whether this member knows its cluster ID. Once known, the ID never changes. */
@@ -187,23 +212,13 @@ final class PeerHandshake {
         return (replica.clusterIdHigh() | replica.clusterIdLow()) != 0;
     }
 
-    private boolean hasOurMembers(final Handshake theirs) {
-        if (theirs.memberCount() != members.size()) {
-            return false;
-        }
-        for (int i = 0; i < members.size(); i++) {
-            if (theirs.member(i) != members.id(i)) {
-                return false;
-            }
-        }
-        return true;
+    /** Whether the handshake says that this node was removed, and comes from a member that can know. */
+    boolean reportsRemoval(final Handshake theirs) {
+        return theirs.isReceiverRemoved()
+                && clusterRefusal(theirs.from(), theirs.clusterIdHigh(), theirs.clusterIdLow(), false) == null;
     }
 
-    private static String membersOf(final Handshake theirs) {
-        final int[] ids = new int[theirs.memberCount()];
-        for (int i = 0; i < ids.length; i++) {
-            ids[i] = theirs.member(i);
-        }
-        return Arrays.toString(ids);
+    private static int[] membersOf(final Handshake theirs) {
+        return IntStream.range(0, theirs.memberCount()).map(theirs::member).toArray();
     }
 }

@@ -1,18 +1,22 @@
 package io.quorumlog.net.peer;
 
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.LogRateLimiter;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.replica.MemberSettings;
+import io.quorumlog.status.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,10 +35,11 @@ public final class PeerLink {
     /** A keep-alive is sent up to this much early if the loop is awake anyway, which saves a wake-up. */
     public static final long KEEP_ALIVE_EARLY_NS = NetSettings.KEEP_ALIVE_NS / 5;
 
+    /** An address at which the peer may listen. */
+    private record Target(String address, int port, HostResolver lookup) {}
+
     private final PeerLinks links;
-    private final NetSettings.Peer peer;
-    private final boolean dials;
-    private final HostResolver lookup;
+    private final int id;
     private final LogRateLimiter changes = new LogRateLimiter(6, TimeUnit.SECONDS.toNanos(15));
     private final LogRateLimiter failures = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(1));
     /**
@@ -45,6 +50,11 @@ public final class PeerLink {
 
     private final OversizedEntryLogger sizes;
     private final SettingsMismatchLogger settings;
+    /** Attempts try these in turn. Empty if this member does not dial. */
+    private List<Target> targets = List.of();
+    /** The target of the current or last attempt; null before the first. */
+    private Target target;
+
     /** The failure most recently logged since the link was last up; null if there is none. */
     private String loggedFailure;
 
@@ -64,27 +74,35 @@ public final class PeerLink {
     private boolean isPlainDue;
 
     /** @param own this member's settings */
-    PeerLink(
-            final PeerLinks links,
-            final NetSettings.Peer peer,
-            final boolean dials,
-            final HostResolver lookup,
-            final NetSettings own) {
+    PeerLink(final PeerLinks links, final int id, final NetSettings own, final long nowNs) {
         this.links = links;
-        this.peer = peer;
-        this.dials = dials;
-        this.lookup = lookup;
-        this.sizes = new OversizedEntryLogger(peer.id(), own.maxEntryBytes());
-        this.settings = new SettingsMismatchLogger(peer.id(), own);
+        this.id = id;
+        nextAttemptNs = isFirstDialer() ? nowNs : nowNs + NetLimits.SECOND_DIALER_DELAY_NS;
+        attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
+        this.sizes = new OversizedEntryLogger(id, own.maxEntryBytes());
+        this.settings = new SettingsMismatchLogger(id, own);
     }
 
     int id() {
-        return peer.id();
+        return id;
     }
 
-    /** Returns the peer's host, as written in the cluster settings. */
-    String host() {
-        return peer.host();
+    /**
+     * Adopts the peer's addresses. The member with the lower ID dials. Once members change, the other one dials too,
+     * because either of them may not know the other yet.
+     */
+    void follow(final PeerDirectory directory, final Function<String, HostResolver> lookups) {
+        final List<String> addresses =
+                isFirstDialer() || directory.isDynamic() ? directory.peerAddresses(id) : List.of();
+        if (addresses.equals(targets.stream().map(Target::address).toList())) {
+            return;
+        }
+        targets = addresses.stream()
+                .map(address -> {
+                    final Endpoint endpoint = Endpoint.of(address);
+                    return new Target(address, Integer.parseInt(endpoint.port()), lookups.apply(endpoint.host()));
+                })
+                .toList();
     }
 
     /** Returns the connection that is up, or null if there is none. */
@@ -96,9 +114,9 @@ public final class PeerLink {
         return sizes;
     }
 
-    /** Whether this member is the side that dials. */
-    boolean dials() {
-        return dials;
+    /** Whether this member has the lower ID. If both sides dial, its connection is the one that stays. */
+    boolean isFirstDialer() {
+        return links.memberId() < id;
     }
 
     /** Whether the connection being dialed uses TLS. */
@@ -116,11 +134,6 @@ public final class PeerLink {
         return attempts;
     }
 
-    void start(final long nowNs) {
-        nextAttemptNs = nowNs;
-        attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
-    }
-
     // Timers.
 
     void fireTimers(final long nowNs) {
@@ -134,16 +147,24 @@ public final class PeerLink {
             if (nowNs - attempt.deadlineNs() >= 0) {
                 attempt.close(attempt.timeoutReason());
             }
-        } else if (dials) {
-            if (!lookup.isPending() && nowNs - nextAttemptNs >= 0) {
+        } else if (!targets.isEmpty()) {
+            if (!isResolving() && nowNs - nextAttemptNs >= 0) {
+                // A plaintext retry goes to the address at which TLS failed.
+                target = isPlainDue
+                        ? target
+                        : targets.get(((target == null ? 0 : targets.indexOf(target) + 1)) % targets.size());
                 attempts++;
                 attemptBeganNs = nowNs;
-                lookup.begin(nowNs);
+                target.lookup().begin(nowNs);
             }
-            if (lookup.isDone(nowNs)) {
-                dial(lookup.take(), nowNs);
+            if (isResolving() && target.lookup().isDone(nowNs)) {
+                dial(target.lookup().take(), nowNs);
             }
         }
+    }
+
+    private boolean isResolving() {
+        return target != null && target.lookup().isPending();
     }
 
     /** Returns the time until the next timer is due. A finished lookup wakes the loop by itself. */
@@ -156,11 +177,11 @@ public final class PeerLink {
         if (attempt != null) {
             return Math.max(0, attempt.deadlineNs() - nowNs);
         }
-        if (!dials) {
+        if (targets.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        if (lookup.isPending()) {
-            return lookup.isDone(nowNs) ? 0 : lookup.deadlineNs() - nowNs;
+        if (isResolving()) {
+            return target.lookup().isDone(nowNs) ? 0 : target.lookup().deadlineNs() - nowNs;
         }
         return Math.max(0, nextAttemptNs - nowNs);
     }
@@ -169,12 +190,12 @@ public final class PeerLink {
 
     private void dial(final InetAddress[] addresses, final long nowNs) {
         if (addresses == null) {
-            onAttemptFailed(lookup.failure(), nowNs);
+            onAttemptFailed(target.lookup().failure(), nowNs);
             return;
         }
         // A name may resolve to several machines or address families. Successive attempts rotate through them.
-        final InetAddress address = addresses[(int) (attempts % addresses.length)];
-        final InetSocketAddress target = new InetSocketAddress(address, peer.port());
+        final InetAddress address = addresses[(int) (attempts / targets.size() % addresses.length)];
+        final InetSocketAddress remote = new InetSocketAddress(address, target.port());
         SocketChannel channel = null;
         dialsTls = links.tls().peers() != TlsMode.OFF && !isPlainDue;
         isPlainDue = false;
@@ -185,8 +206,8 @@ public final class PeerLink {
             if (source != null) {
                 channel.bind(new InetSocketAddress(source, 0));
             }
-            channel.connect(target);
-            attempt = PeerConnection.dialed(links, channel, Sockets.describe(target), this, nowNs);
+            channel.connect(remote);
+            attempt = PeerConnection.dialed(links, channel, Sockets.describe(remote), this, nowNs);
             attempt.begin();
         } catch (IOException | UnsupportedAddressTypeException e) {
             if (attempt != null) {
@@ -205,10 +226,9 @@ public final class PeerLink {
         if (due || !reason.equals(loggedFailure) && reasons.permits(nowNs)) {
             loggedFailure = reason;
             LOG.info(
-                    "peer={} link=unreachable address={}:{} reason=\"{}\"{}",
-                    peer.id(),
-                    peer.host(),
-                    peer.port(),
+                    "peer={} link=unreachable address={} reason=\"{}\"{}",
+                    id,
+                    target.address(),
                     reason,
                     due ? failures.omitted() : reasons.omitted());
         }
@@ -230,6 +250,9 @@ public final class PeerLink {
         if (current != null) {
             current.close("replaced by a newer connection");
         }
+        if (attempt != null && attempt != connection) {
+            attempt.discard();
+        }
         attempt = null;
         loggedFailure = null;
         current = connection;
@@ -237,18 +260,25 @@ public final class PeerLink {
         if (changes.permits(nowNs)) {
             LOG.info(
                     "peer={} link=up address={}{}{}",
-                    peer.id(),
+                    id,
                     connection.address(),
                     connection.isEncrypted() ? " tls=yes" : "",
                     changes.omitted());
         }
         // This comes first, so that a member is asked for its clock before it is asked for its vote.
-        links.clock().onConnection(peer.id(), true);
+        links.clock().onConnection(id, true);
         settings.onUp(connection.theirElectionTimeoutMs(), connection.isPeerOnPageCache());
         final MemberSettings theirs = connection.theirSettings();
 
-        links.replica().onPeerGreeting(peer.id(), theirs);
-        links.replica().onPeerConnection(peer.id(), true);
+        links.replica().onPeerGreeting(id, theirs);
+        links.replica().onPeerConnection(id, true);
+    }
+
+    /** Called when the peer's removal is committed. */
+    void onRemoved() {
+        if (current != null) {
+            current.onRemoved();
+        }
     }
 
     /** Called when the cluster's feature level has risen. */
@@ -277,11 +307,15 @@ public final class PeerLink {
         // A peer that dropped the connection is rarely back immediately, and an election may be more urgent.
         attemptBeganNs = nowNs;
         scheduleAttempt(nowNs);
-        if (changes.permits(nowNs)) {
-            LOG.info("peer={} link=down reason=\"{}\"{}", peer.id(), reason, changes.omitted());
+        if (!isFirstDialer()) {
+            nextAttemptNs = nowNs + NetLimits.SECOND_DIALER_DELAY_NS;
         }
-        links.clock().onConnection(peer.id(), false);
-        links.replica().onPeerConnection(peer.id(), false);
+        links.onLinkDown(id);
+        if (changes.permits(nowNs)) {
+            LOG.info("peer={} link=down reason=\"{}\"{}", id, reason, changes.omitted());
+        }
+        links.clock().onConnection(id, false);
+        links.replica().onPeerConnection(id, false);
     }
 
     /** Closes all connections at shutdown, without notifying the replica. */

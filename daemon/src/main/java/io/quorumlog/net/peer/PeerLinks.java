@@ -4,6 +4,7 @@ import io.quorumlog.clock.ClusterClock;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.ClockReading;
 import io.quorumlog.codec.peer.FrameReader;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.BufferPool;
 import io.quorumlog.net.io.Chunk;
 import io.quorumlog.net.io.LogRateLimiter;
@@ -27,8 +28,11 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +47,8 @@ public final class PeerLinks implements PeerTransport {
     private final NetSettings settings;
     private final Selector selector;
     private final PendingWrites writes;
-    private final PeerLink[] links;
+    private final Function<String, HostResolver> lookups;
+    private final int maxPeers;
     private final BufferPool inputs;
     private final BufferPool outputs;
     private final FrameReader reader;
@@ -58,6 +63,11 @@ public final class PeerLinks implements PeerTransport {
 
     private final LogRateLimiter refusals = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(10));
     private final LogRateLimiter certificateMismatches = new LogRateLimiter(1, TimeUnit.MINUTES.toNanos(10));
+    /** In ascending order of IDs. Replaced, never modified. */
+    private PeerLink[] links = {};
+    /** The version of the directory that the links reflect; -1 if they must be updated anyway. */
+    private int directoryVersion = -1;
+
     private ReplicaPort replica;
     private ClusterClock clock;
     private PeerHandshake peerHandshake;
@@ -99,18 +109,14 @@ public final class PeerLinks implements PeerTransport {
         this.maxOutputBytes = memory.peerOutputBytes();
         // The number of connections and their individual limits bound the buffers in use. Only free buffers need a
         // limit here.
-        final int peers = settings.peers().size();
+        final int peers = settings.peerIds().length;
         final long unidentifiedBytes = (long) maxUnidentified * NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
         this.inputs = new BufferPool(Long.MAX_VALUE, (long) peers * inputBytes + unidentifiedBytes);
         this.outputs = new BufferPool(Long.MAX_VALUE, (long) peers * maxOutputBytes + unidentifiedBytes);
         // Preallocate, because a candidate writes to all other members in one iteration while the whole cluster waits.
         outputs.prepare(peers, maxOutputBytes);
-        this.links = new PeerLink[peers];
-        for (int i = 0; i < links.length; i++) {
-            final NetSettings.Peer peer = settings.peers().get(i);
-            final HostResolver lookup = new HostResolver(peer.host(), InetAddress::getAllByName, resolvers, wakeup);
-            links[i] = new PeerLink(this, peer, settings.nodeId() < peer.id(), lookup, settings);
-        }
+        this.maxPeers = memory.maxPeers();
+        this.lookups = host -> new HostResolver(host, InetAddress::getAllByName, resolvers, wakeup);
     }
 
     public void start(final ReplicaPort target, final ClusterClock clusterClock, final long now) {
@@ -121,9 +127,61 @@ public final class PeerLinks implements PeerTransport {
         if (tlsHandshaker != null) {
             tlsHandshaker.start();
         }
+        updateLinks();
+    }
+
+    /** Follows the directory. A connected node that it does not name is kept, because the directory may be behind. */
+    private void updateLinks() {
+        final PeerDirectory directory = replica.directory();
         for (final PeerLink link : links) {
-            link.start(now);
+            if (directory.isRemoved(link.id())) {
+                link.onRemoved();
+            }
         }
+        setLinks(IntStream.concat(
+                Arrays.stream(directory.peerIds()),
+                Arrays.stream(links).filter(link -> link.current() != null).mapToInt(PeerLink::id)));
+        directoryVersion = directory.version();
+    }
+
+    private void setLinks(final IntStream wanted) {
+        final int[] ids = wanted.distinct().sorted().toArray();
+        final PeerLink[] next = new PeerLink[ids.length];
+        for (int i = 0; i < ids.length; i++) {
+            next[i] = link(ids[i]) != null ? link(ids[i]) : new PeerLink(this, ids[i], settings, nowNs);
+            next[i].follow(replica.directory(), lookups);
+        }
+        for (final PeerLink link : links) {
+            if (Arrays.binarySearch(ids, link.id()) < 0) {
+                link.discard();
+            }
+        }
+        links = next;
+        clock.setPeers(ids);
+    }
+
+    /** Returns the link for a node whose connection was admitted, which the directory may not name yet. */
+    PeerLink linkFor(final int member) {
+        if (link(member) == null) {
+            setLinks(IntStream.concat(Arrays.stream(links).mapToInt(PeerLink::id), IntStream.of(member)));
+        }
+        return link(member);
+    }
+
+    void onLinkDown(final int member) {
+        if (!replica.directory().isPeer(member)) {
+            directoryVersion = -1;
+        }
+    }
+
+    /** Whether there is memory for a connection to this member. */
+    boolean hasRoomFor(final int member) {
+        return isConnected(member)
+                || Arrays.stream(links).filter(link -> link.current() != null).count() < maxPeers;
+    }
+
+    public int maxPeers() {
+        return maxPeers;
     }
 
     // Sending.
@@ -153,6 +211,9 @@ public final class PeerLinks implements PeerTransport {
 
     /** Runs the due timers of the links and of the unidentified connections. */
     public void fireTimers() {
+        if (replica.directory().version() != directoryVersion) {
+            updateLinks();
+        }
         if (!hasToldCluster && peerHandshake.isClusterKnown()) {
             hasToldCluster = true;
             for (final PeerLink link : links) {
@@ -176,6 +237,9 @@ public final class PeerLinks implements PeerTransport {
 
     /** Returns the time until the next timer is due. */
     public long waitNs(final long now) {
+        if (replica.directory().version() != directoryVersion) {
+            return 0;
+        }
         long waitNs = unidentified.isEmpty()
                 ? Long.MAX_VALUE
                 : Math.max(0, unidentified.peekFirst().deadlineNs() - now);

@@ -2,6 +2,7 @@ package io.quorumlog.node.config;
 
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.Path;
@@ -11,7 +12,8 @@ import java.util.List;
  * A node's validated settings.
  *
  * @param nodeId this member's ID, which is listed in {@code cluster}
- * @param cluster all members
+ * @param cluster the configured members
+ * @param isJoining whether this node never bootstraps a cluster
  * @param dataDir the data directory, which need not exist yet
  * @param isDataExpected whether a directory without data is refused unless the operator has marked it as new
  * @param bind the address on which both ports listen: a name, or an IP address without brackets
@@ -36,6 +38,7 @@ import java.util.List;
 public record NodeConfig(
         int nodeId,
         ClusterSpec cluster,
+        boolean isJoining,
         Path dataDir,
         boolean isDataExpected,
         String bind,
@@ -76,6 +79,11 @@ public record NodeConfig(
     static final long MIN_RETAIN_BYTES = 128L << 20;
 
     static final long MIN_RETAIN_MS = 60_000;
+
+    /** The membership that applies while the log is empty. */
+    public Membership membership() {
+        return isJoining ? Membership.joining(nodeId, cluster.membership().ids().toArray()) : cluster.membership();
+    }
 
     /** This member. */
     public ClusterSpec.Member self() {

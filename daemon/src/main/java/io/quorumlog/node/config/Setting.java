@@ -16,6 +16,11 @@ public enum Setting {
                     + " IPv4 or [IPv6]);"
                     + " if clients and peers use different host names for a member:"
                     + " 1=peerHost:peerPort/clientHost:clientPort,..."),
+    JOIN(
+            "BOOLEAN",
+            "false",
+            "true: never start a new cluster; the log decides who the members are, and cluster only says whom to"
+                    + " contact. Needed on a new member, and on all members once they have changed"),
     DATA_DIR("DIR", "data", "the data directory; created if missing, and locked while in use"),
     EMPTY_DATA_DIR(
             "MODE",

@@ -62,6 +62,7 @@ public final class SettingsReader {
         return new NodeConfig(
                 nodeId,
                 cluster,
+                choice(Setting.JOIN, "false", "true") == 1,
                 dataDir(),
                 choice(Setting.EMPTY_DATA_DIR, "accept", "refuse") == 1,
                 bind(self),

@@ -19,7 +19,6 @@ class NetMemoryTest {
         return new NetSettings(
                 1,
                 Membership.of(IntStream.rangeClosed(1, 1 + peerCount).toArray()),
-                id -> new NetSettings.Peer(id, "127.0.0.1", 1),
                 InetAddress.getLoopbackAddress(),
                 true,
                 1,

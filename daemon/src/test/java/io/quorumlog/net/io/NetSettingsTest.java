@@ -16,7 +16,6 @@ class NetSettingsTest {
         final NetSettings settings = new NetSettings(
                 1,
                 Membership.of(1),
-                id -> null,
                 InetAddress.getLoopbackAddress(),
                 true,
                 TimeUnit.MILLISECONDS.toNanos(electionMs),

@@ -51,6 +51,7 @@ class HttpEndpointsTest {
                 0,
                 0,
                 0,
+                0,
                 List.of());
         final Figures figures = new Figures(
                 new ReplicaFigures(status, isBlank, true, new long[0], 0, new long[0], null, null), null, 0);

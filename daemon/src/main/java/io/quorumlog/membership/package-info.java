@@ -1,0 +1,5 @@
+/** Membership changes outside the Raft core: what a leader proposes, and which nodes a member connects to. Free of I/O. */
+@NullMarked
+package io.quorumlog.membership;
+
+import org.jspecify.annotations.NullMarked;
