@@ -26,6 +26,7 @@ import io.quorumlog.store.directory.FirstStart;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.LogDirectory;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.directory.Scrubber;
 import io.quorumlog.store.os.NativeLibrary;
 import io.quorumlog.store.os.NoSpaceException;
@@ -44,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * recovers and opens the data directory, while new connections wait in the kernel's backlog. Any failure ends the
  * process, which closes and unlocks everything.
  *
- * <p>{@link #stop} or a full disk starts a {@link GracefulShutdown}. It takes less than 5 s even if something hangs,
- * because the requesting thread then ends the process.
+ * <p>{@link #stop}, a full disk or removal from the cluster starts a {@link GracefulShutdown}. It takes less than 5 s
+ * even if something hangs, because the requesting thread then ends the process.
  */
 final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -62,6 +63,7 @@ final class Node {
 
     private boolean isStopRequested; // guarded by this
     private EventLoop loop; // guarded by this until it runs
+    private boolean isRemoved; // event loop thread only
     private volatile NoSpaceException diskFull;
 
     Node(
@@ -143,6 +145,7 @@ final class Node {
     }
 
     private void startAndRun() throws IOException, CannotStartException {
+        RemovedMarker.check(config.dataDir());
         assembly.checkTraceWritable();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
@@ -217,8 +220,8 @@ final class Node {
             throws IOException {
         final FlushThread flushThread =
                 new FlushThread(opened, !config.isFsync(), events::wakeUp, this::onFlushFailure);
-        final Replica replica =
-                assembly.startReplica(opened, log, events, flushThread, trace, () -> onFlushFailure(opened.diskFull()));
+        final Replica replica = assembly.startReplica(
+                opened, log, events, flushThread, trace, () -> onFlushFailure(opened.diskFull()), this::onRemoved);
 
         flushThread.start();
         if (!beginLoop(events)) {
@@ -229,6 +232,27 @@ final class Node {
             events.doCycle();
         }
         new GracefulShutdown(config.nodeId(), replica, events).run(flushThread, log);
+    }
+
+    /** Marks the directory and stops. Another thread does this, so that a stalled disk does not block the event loop. */
+    private void onRemoved(final int reporter) {
+        if (!isRemoved) {
+            isRemoved = true;
+            new Thread(() -> stopAsRemoved(reporter), "removal").start();
+        }
+    }
+
+    private void stopAsRemoved(final int reporter) {
+        LOG.info(
+                "removed node={}: member {} reports that this node was removed from the cluster, so it stops",
+                config.nodeId(),
+                reporter);
+        try {
+            RemovedMarker.write(config.dataDir(), config.nodeId(), reporter);
+        } catch (final StorageException e) {
+            LOG.warn(e.getMessage()); // The members refuse this node regardless.
+        }
+        stop();
     }
 
     /**

@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -55,7 +56,8 @@ final class NodeAssembly {
             final EventLoop events,
             final FlushThread flushThread,
             final TraceFile trace,
-            final Runnable onDiskFull)
+            final Runnable onDiskFull,
+            final IntConsumer onRemoved)
             throws IOException {
         final SecureRandom random = new SecureRandom();
         final SplittableRandom timeouts = new SplittableRandom(random.nextLong());
@@ -69,6 +71,7 @@ final class NodeAssembly {
                         flushThread,
                         opened.disk(),
                         onDiskFull,
+                        onRemoved,
                         new PeersFile(config.dataDir()),
                         users,
                         new MetricsWriter(metrics::text, events::wakeUp),

@@ -15,6 +15,7 @@ import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.store.directory.FlushThread;
+import java.util.function.IntConsumer;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.SystemEpochMicroClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -27,6 +28,7 @@ record NodeEnvironment(
         FlushThread flushThread,
         DiskSpace diskSpace,
         Runnable stopForFullDisk,
+        IntConsumer stopForRemoval,
         PeersFile peers,
         UsersWatcher users,
         MetricsWriter metricsWriter,
@@ -67,6 +69,11 @@ record NodeEnvironment(
     @Override
     public void onDiskFull() {
         stopForFullDisk.run();
+    }
+
+    @Override
+    public void onRemoved(final int reporter) {
+        stopForRemoval.accept(reporter);
     }
 
     @Override
