@@ -79,8 +79,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("LeaderCompleteness", "CommitNeedsMajority", "ElectionSafety", Frames.OWN_CHECK),
             "raft/BlankState.java",
-            "new Quorum(size, size)",
-            "new Quorum(size)"),
+            "new Quorum(voters, voters.length)",
+            "new Quorum(voters)"),
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
