@@ -95,7 +95,14 @@ enum Fault {
     /** A member's disk has little room left, and says so. */
     SHORT_DISK,
 
-    // Clients.
+    // Operators.
+/** ADD, REMOVE or REPLACE. */
+MEMBERSHIP_CHANGE,
+WRONG_ADDRESS,
+/** Another fault follows a membership entry before it can be committed. */
+DISRUPTED_CHANGE,
+
+// Clients.
     TRANSFER,
     /** The log's first entries are given up, as many as somebody likes. */
     TRIM,

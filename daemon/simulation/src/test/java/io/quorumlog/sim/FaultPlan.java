@@ -33,7 +33,10 @@ final class FaultPlan {
     }
 
     // The cluster.
-    final int members;
+    final MembershipPlan membership;
+/** Members and spares; their IDs are 1 to this. */
+final int nodes;
+
     final long durationNs;
     final long heartbeatNs;
     final long electionTimeoutNs;
@@ -155,9 +158,12 @@ final class FaultPlan {
     /** How far the members are from each other. */
     final Ways ways;
 
-    FaultPlan(final SimRandom random) {
-        members = random.percent(70) ? 3 : 5;
-        durationNs = random.between(1_000, 5_000) * MILLISECOND;
+    FaultPlan(final long seed, final SimRandom random) {
+membership = MembershipPlan.hasChanges(seed) ? MembershipPlan.draw(seed) : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
+nodes = membership.nodes();
+// Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
+final boolean isFixed = !membership.changes();
+durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND;
         final boolean fast = random.percent(25);
         heartbeatNs = (fast ? 10 : 50) * MILLISECOND;
         electionTimeoutNs = (fast ? 60 : 300) * MILLISECOND;
@@ -219,14 +225,14 @@ final class FaultPlan {
         fullDiskLengthNs = random.betweenByMagnitude(electionTimeoutNs / 4, 6 * electionTimeoutNs);
         unreservedPercent = random.percent(50) ? (int) random.between(10, 90) : 0;
         flippedBitMeanNs = random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
-        wipeMeanNs = random.percent(30) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
+        wipeMeanNs = random.percent(isFixed ? 30 : 50) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
         copyMeanNs = random.percent(30) ? random.betweenByMagnitude(100 * MILLISECOND, SECOND) : 0;
         mostTimeouts = random.percent(15) ? 6 : 1;
-        clockLieMeanNs = random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
+        clockLieMeanNs = isFixed && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         clockLieLengthNs = random.betweenByMagnitude(10 * MILLISECOND, 2 * SECOND);
-        ways = new Ways(random, members, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
-        upgrades = random.percent(30);
-        firstLevel = random.percent(upgrades ? 50 : 20) ? Level.FIRST : Level.NEWEST;
+        ways = new Ways(random, nodes, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
+        upgrades = isFixed && random.percent(30);
+        firstLevel = isFixed && random.percent(upgrades ? 50 : 20) ? Level.FIRST : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
         final boolean trims = (upgrades || firstLevel > Level.FIRST) && random.percent(80);
@@ -240,7 +246,7 @@ final class FaultPlan {
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);
         retainFreeBytes = trims ? SimRoom.WANTED_FREE_BYTES : 0;
-        mixedRetention = trims && random.percent(30);
+        mixedRetention = isFixed && trims && random.percent(30);
         ownSettingsOnly = mixedRetention && random.percent(70);
     }
 
@@ -253,7 +259,7 @@ final class FaultPlan {
     @Override
     public String toString() {
         final StringJoiner text = new StringJoiner(" ");
-        text.add("members=" + members);
+        text.add(membership.toString());
         text.add("electionTimeout=" + electionTimeoutNs / MILLISECOND + "ms");
         text.add("delay=" + leastDelayNs / MICROSECOND + ".." + mostDelayNs / MICROSECOND + "us");
         text.add("flush=" + leastFlushNs / MICROSECOND + ".." + mostFlushNs / MICROSECOND + "us");

@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import java.util.function.IntPredicate;
+import java.util.List;
 import java.util.Arrays;
 
 /** Lets happen what the plan has switched on, at random times, until everything is healed. */
@@ -18,7 +20,7 @@ final class Faults {
         this.simulation = simulation;
         plan = simulation.plan();
         this.random = random;
-        broken = new boolean[plan.members + 1];
+        broken = new boolean[plan.nodes + 1];
     }
 
     /** Begins. */
@@ -49,7 +51,7 @@ final class Faults {
     }
 
     private SimNode someMember() {
-        return simulation.node(1 + random.below(plan.members));
+        return simulation.node(simulation.anyNode(random));
     }
 
     private void crash() {
@@ -58,7 +60,7 @@ final class Faults {
             if (!simulation.happens(Fault.CRASH_OF_ALL)) {
                 return;
             }
-            for (int member = 1; member <= plan.members; member++) {
+            for (int member = 1; member <= plan.nodes; member++) {
                 simulation.node(member).crash("power fails everywhere");
             }
         } else if (random.percent(plan.crashWithinStepPercent)) {
@@ -133,13 +135,8 @@ final class Faults {
 
     /** Whether those that have lost their disks, or soon may for what is damaged, or are new, stay a minority with a member. */
     private boolean mayLoseDisk(final SimNode victim) {
-        int lost = 0;
-        for (int member = 1; member <= plan.members; member++) {
-            final boolean counted = simulation.invariants().member(member).isBlank()
-                    || simulation.node(member).disk().isDamaged();
-            lost += counted || member == victim.id() ? 1 : 0;
-        }
-        return lost <= (plan.members - 1) / 2;
+        final IntPredicate keepsData = member -> member != victim.id() && !simulation.invariants().member(member).isBlank() && !simulation.node(member).disk().isDamaged();
+return simulation.invariants().memberships().thatMayCount().allMatch(each -> each.hasMajority(keepsData));
     }
 
     private void stop() {
@@ -158,10 +155,10 @@ final class Faults {
     private void lie() {
         final SimNode liar = random.percent(50) && simulation.leader() != null ? simulation.leader() : someMember();
         int liars = 1;
-        for (int member = 1; member <= plan.members; member++) {
+        for (int member = 1; member <= plan.nodes; member++) {
             liars += simulation.node(member).clock().isLying() ? 1 : 0;
         }
-        if (liars <= (plan.members - 1) / 2 && simulation.happens(Fault.CLOCK_LIE)) {
+        if (liars <= (plan.nodes - 1) / 2 && simulation.happens(Fault.CLOCK_LIE)) {
             liar.clock().lie(random.between(1, 70) * YEAR_MS + random.between(0, YEAR_MS));
             simulation
                     .queue()
@@ -210,7 +207,7 @@ final class Faults {
     void onRaise(final int leader) {
         if (!simulation.isHealed() && random.percent(50) && simulation.happens(Fault.UPGRADE_BROKEN_OFF)) {
             simulation.queue().after(1, () -> {
-                for (int member = 1; member <= plan.members; member++) {
+                for (int member = 1; member <= plan.nodes; member++) {
                     if (member != leader) {
                         simulation.node(member).crash("its upgrade is broken off");
                     }
@@ -219,7 +216,26 @@ final class Faults {
         }
     }
 
-    /** A member is down: it comes back after a while; at once if it was asked to stop before everything was healed. */
+    /** A leader has written a membership entry, and nobody has heard of it yet. */
+void onChange(final SimNode leader) {
+if (simulation.isHealed() || !random.percent(plan.membership.disruptedPercent()) || !simulation.happens(Fault.DISRUPTED_CHANGE)) {
+return;
+}
+final long lengthNs = random.between(plan.electionTimeoutNs / 4, 3 * plan.electionTimeoutNs);
+switch (random.below(5)) {
+case 0 -> simulation.network().isolate(leader.id(), lengthNs);
+case 1 -> simulation.network().cutSomething();
+case 2 -> leader.crashAfterEffects(random.below(plan.nodes));
+case 3 -> simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(lengthNs / 2));
+default -> simulation.queue().after(random.waitNs(plan.mostDelayNs), () -> {
+if (!simulation.isHealed()) {
+wipe();
+}
+});
+}
+}
+
+/** A member is down: it comes back after a while; at once if it was asked to stop before everything was healed. */
     void onDown(final int member) {
         simulation.queue().after(simulation.isHealed() ? RESTART_NS : random.waitNs(plan.downNs), () -> {
             if (!broken[member]) {
@@ -230,22 +246,32 @@ final class Faults {
 
     // What stays when everything else is healed.
 
-    /** Breaks what the plan says stays broken. */
+    /** Removed members that are down return only with {@link #mend}, when there is a leader that they must not depose. */
+void keepRemovedMembersAway() {
+for (final int id : simulation.invariants().memberships().committed().removed()) {
+broken[id] = !simulation.node(id).isUp();
+}
+}
+
+/** Breaks what the plan says stays broken. */
     void breakMinority() {
+final List<Integer> members = simulation.members();
+final int size = members.size();
+if (size < 3 || size > MembershipPlan.MAX_SIZE) {
+return; // No member may fail, or a ring would leave no majority.
+}
         final SimNode leader = simulation.leader();
-        final int first = leader != null && plan.leaderStaysBroken ? leader.id() : 1 + random.below(plan.members);
+        final int first = leader != null && plan.leaderStaysBroken && members.contains(leader.id()) ? members.indexOf(leader.id()) : random.below(size);
         if (plan.remainder == FaultPlan.Remainder.PAIR_CUT) {
-            final int other = 1 + first % plan.members;
-            simulation.network().sever(first, other);
-            simulation.network().sever(other, first);
+            final int other = members.get((first + 1) % size); simulation.network().sever(members.get(first), other); simulation.network().sever(other, members.get(first));
         } else if (plan.remainder == FaultPlan.Remainder.BRIDGE) {
             simulation.network().sever(Shape.BRIDGE);
         } else if (plan.remainder == FaultPlan.Remainder.RING) {
             simulation.network().sever(Shape.RING);
         } else if (plan.remainder != FaultPlan.Remainder.NOTHING) {
-            final int count = 1 + random.below((plan.members - 1) / 2);
+            final int count = 1 + random.below((size - 1) / 2);
             for (int i = 0; i < count; i++) {
-                breakMember(1 + (first - 1 + i) % plan.members);
+                breakMember(members.get((first + i) % size));
             }
         }
     }
@@ -262,7 +288,7 @@ final class Faults {
             case MINORITY_DOWN -> simulation.node(member).crash("for long");
             case MINORITY_PAUSED -> simulation.node(member).pause();
             default -> {
-                for (int other = 1; other <= plan.members; other++) {
+                for (int other = 1; other <= plan.nodes; other++) {
                     if (plan.remainder != FaultPlan.Remainder.MINORITY_MUTE) {
                         simulation.network().sever(other, member);
                     }
@@ -276,12 +302,7 @@ final class Faults {
 
     /** Whether something stays broken. */
     boolean isAnyBroken() {
-        for (final boolean each : broken) {
-            if (each) {
-                return true;
-            }
-        }
-        return false;
+        return simulation.members().stream().anyMatch(this::isBroken);
     }
 
     /** Whether a member stays broken. */

@@ -1,5 +1,7 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.sim.invariant.ObservedMembership;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
@@ -20,6 +22,7 @@ final class MemberWatch {
     private boolean wiped;
     private boolean hasLostEntries;
     private boolean copied;
+private long membershipIndex;
 
     MemberWatch(final Simulation simulation, final int member) {
         this.simulation = simulation;
@@ -28,10 +31,18 @@ final class MemberWatch {
 
     /** It has written a record. */
     void onRecord(final LogRecord record) {
+final boolean isChange = record.kind() == RecordKind.MEMBERS && role == RoleKind.LEADER;
+if (isChange) {
+simulation.node(member).observe(); // The previous voters decided what is committed so far.
+simulation.faults().onChange(simulation.node(member));
+}
         final long baseBefore = simulation.invariants().member(member).baseIndex();
         if (RecordKind.isEntry(record.kind())
                 && record.index() <= simulation.invariants().member(member).lastIndex()) {
             simulation.reached(Outcome.ENTRY_SUPERSEDED);
+if (record.index() <= membershipIndex) {
+simulation.reached(Outcome.CHANGE_SUPERSEDED);
+}
         }
         simulation.trace(member, writing(record.kind()), 0, record.index(), record.term(), null);
         simulation.invariants().onRecord(member, record);
@@ -61,7 +72,8 @@ final class MemberWatch {
             case RecordKind.NO_OP -> "writes no-op";
             case RecordKind.CLUSTER -> "writes cluster identity";
             case RecordKind.LEVEL -> "writes level";
-            case RecordKind.TRIM -> "writes trim";
+            case RecordKind.MEMBERS -> "writes members";
+case RecordKind.TRIM -> "writes trim";
             case RecordKind.TABLE -> "writes table entry";
             case RecordKind.CHECKPOINT -> "writes checkpoint";
             case RecordKind.FILE_STATE -> "writes file state";
@@ -79,6 +91,7 @@ final class MemberWatch {
         simulation.invariants().onCommit(member, commitIndex);
         if (committed.lastIndex() > committedBefore) {
             simulation.reached(Outcome.ENTRY_COMMITTED);
+countChange(simulation.invariants().memberships().committedAt(committedBefore));
             if (committed.entry(committedBefore + 1).term()
                     < committed.entry(committed.lastIndex()).term()) {
                 simulation.reached(Outcome.EARLIER_TERM_COMMITTED);
@@ -92,7 +105,28 @@ final class MemberWatch {
         }
     }
 
-    /** What its log says of itself. */
+    private void countChange(final ObservedMembership before) {
+final ObservedMembership after = simulation.invariants().memberships().committed();
+if (after.index() > before.index()) {
+simulation.trace(member, "commits " + after, 0, 0, 0, null);
+}
+if (after.members().size() > before.members().size()) {
+simulation.reached(Outcome.LEARNER_ADDED);
+} else if (after.voters().size() > before.voters().size()) {
+simulation.reached(Outcome.LEARNER_PROMOTED);
+} else if (after.members().size() < before.members().size()) {
+final boolean isReplaced = after.removed().stream().anyMatch(before.replacements()::containsValue);
+simulation.reached(isReplaced ? Outcome.MEMBER_REPLACED : Outcome.MEMBER_REMOVED);
+}
+}
+
+/** The membership that it uses and the one that it announces, after a step. Either may be null. */
+void onMembership(final Membership newest, final Membership announced) {
+membershipIndex = newest == null ? 0 : newest.index();
+simulation.invariants().onMembership(member, membershipIndex, announced == null ? 0 : announced.index());
+}
+
+/** What its log says of itself. */
     void onLog(final ReplicaLog log) {
         simulation.invariants().onState(member, log.firstIndex(), log.baseIndex(), log.level());
     }

@@ -52,7 +52,7 @@ final class SimCaller implements SimConnection.Client {
     }
 
     int anyMember() {
-        return 1 + random.below(simulation.plan().members);
+        return simulation.anyNode(random);
     }
 
     boolean isIdle() {

@@ -101,8 +101,8 @@ final class SimClient implements SimConnection.Client {
         if (connection != null) {
             return;
         }
-        if (!connectTo(random.percent(80) ? likelyLeader : 1 + random.below(plan.members))) {
-            likelyLeader = 1 + random.below(plan.members);
+        if (!connectTo(random.percent(80) ? likelyLeader : simulation.anyNode(random))) {
+            likelyLeader = simulation.anyNode(random);
             connectLater();
         }
     }
@@ -195,7 +195,7 @@ final class SimClient implements SimConnection.Client {
 
     private ClientRequest next() {
         if (random.percent(plan.transferPercent) && simulation.happens(Fault.TRANSFER)) {
-            return request(ClientRequest.Kind.TRANSFER, 1 + random.below(plan.members), 0);
+            return request(ClientRequest.Kind.TRANSFER, simulation.anyNode(random), 0);
         }
         if (random.percent(plan.trimPercent) && simulation.happens(Fault.TRIM)) {
             final long first = lastIndex + 1 - (random.percent(20) ? 0 : random.below(MOST_KEPT));
@@ -394,7 +394,7 @@ final class SimClient implements SimConnection.Client {
             }
             case "NOLEADER" -> {
                 if (unanswered.isEmpty() && random.percent(20)) {
-                    likelyLeader = 1 + random.below(plan.members);
+                    likelyLeader = simulation.anyNode(random);
                     hangUp();
                 }
             }

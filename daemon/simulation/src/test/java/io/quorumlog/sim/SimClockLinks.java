@@ -42,7 +42,7 @@ final class SimClockLinks implements PeerTransport, ClockNews {
         this.simulation = simulation;
         this.node = node;
         this.replica = replica;
-        final int[] others = IntStream.rangeClosed(1, simulation.plan().members)
+        final int[] others = IntStream.rangeClosed(1, simulation.plan().nodes)
                 .filter(member -> member != node.id())
                 .toArray();
         clock = new ClusterClock(node.id(), others, this);
@@ -77,7 +77,7 @@ final class SimClockLinks implements PeerTransport, ClockNews {
 
     private long latestStampMs() {
         long latestMs = 0;
-        for (int member = 1; member <= simulation.plan().members; member++) {
+        for (int member = 1; member <= simulation.plan().nodes; member++) {
             latestMs = Math.max(latestMs, simulation.node(member).clock().honestMs());
         }
         return latestMs + BOUND_MS;

@@ -30,6 +30,9 @@ final class SimDisk extends ForwardingRecordStream {
 
     private int process;
     private boolean flushing;
+/** Added to the duration of the next flush. */
+private long extraFlushNs;
+
     /** A flush failed. */
     private boolean pagesLost;
 
@@ -85,7 +88,8 @@ final class SimDisk extends ForwardingRecordStream {
         final boolean fails = befalls(Fault.FAILED_FLUSH, plan.failingFlushPerMillion);
         final long covered = stream.lastSeq();
         flushCovers = covered;
-        final long delayNs = slow ? plan.slowFlushNs : random.between(plan.leastFlushNs, plan.mostFlushNs);
+        final long delayNs = extraFlushNs + (slow ? plan.slowFlushNs : random.between(plan.leastFlushNs, plan.mostFlushNs));
+extraFlushNs = 0;
         if (slow) {
             simulation.trace(member, "begins a slow flush", 0, 0, 0, null);
             room.onHang();
@@ -113,7 +117,11 @@ final class SimDisk extends ForwardingRecordStream {
         });
     }
 
-    private boolean befalls(final Fault fault, final int perMillion) {
+    void delayNextFlush(final long delayNs) {
+extraFlushNs = delayNs;
+}
+
+private boolean befalls(final Fault fault, final int perMillion) {
         return !simulation.isHealed() && random.perMillion(perMillion) && simulation.happens(fault);
     }
 
@@ -128,6 +136,7 @@ final class SimDisk extends ForwardingRecordStream {
 
     /** The disk is as fast as it should be again. */
     void heal() {
+extraFlushNs = 0;
         if (flushing) {
             endFlush(flushCovers);
         }

@@ -54,7 +54,7 @@ final class SimFailovers {
     /** A follower campaigns as soon as its connection breaks, but the leader steps down only after a timeout. */
     private void cutOff(final int leader) {
         simulation.network().isolate(leader, random.between(plan.electionTimeoutNs, 2 * plan.electionTimeoutNs));
-        for (int other = 1; other <= plan.members; other++) {
+        for (int other = 1; other <= plan.nodes; other++) {
             simulation.network().breakConnection(leader, other);
         }
     }

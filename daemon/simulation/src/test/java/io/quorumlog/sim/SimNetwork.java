@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import java.util.List;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.MessageKind;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -33,17 +34,20 @@ final class SimNetwork {
     private final int[][] generation;
     /** By sender and receiver: when the last frame arrives, where order is kept. */
     private final long[][] lastArrivalNs;
+/** By lower and higher ID: whether an attempt to connect is scheduled. Only used where members change. */
+private final boolean[][] isConnecting;
 
     SimNetwork(final Simulation simulation, final SimRandom random) {
         this.simulation = simulation;
         plan = simulation.plan();
         this.random = random;
-        members = plan.members;
+        members = plan.nodes;
         cut = new boolean[members + 1][members + 1];
         severed = new boolean[members + 1][members + 1];
         connected = new boolean[members + 1][members + 1];
         generation = new int[members + 1][members + 1];
         lastArrivalNs = new long[members + 1][members + 1];
+isConnecting = new boolean[members + 1][members + 1];
         if (plan.ways.longestRoundTripNs() > 0 && !simulation.happens(Fault.LONG_WAYS)) {
             plan.ways.forget();
         }
@@ -141,8 +145,7 @@ final class SimNetwork {
 
     // Connections.
 
-    /** A member's process runs: it and the others begin to look for each other. */
-    void onStart(final int member) {
+    /** A member's process has started, or its peers have changed: it and the others look for each other. */ void lookForPeers(final int member) {
         for (int other = 1; other <= members; other++) {
             if (other != member) {
                 connectLater(member, other);
@@ -188,10 +191,19 @@ final class SimNetwork {
     }
 
     private void connectLater(final int one, final int other) {
+final int lower = Math.min(one, other);
+final int higher = Math.max(one, other);
+if (isConnecting[lower][higher]) {
+return;
+}
+isConnecting[lower][higher] = plan.membership.changes();
         final long roundTripNs = plan.ways.ns(one, other) + plan.ways.ns(other, one);
         simulation
                 .queue()
-                .after(roundTripNs + random.between(plan.leastDelayNs, RECONNECT_NS), () -> connect(one, other));
+                .after(roundTripNs + random.between(plan.leastDelayNs, RECONNECT_NS), () -> {
+isConnecting[lower][higher] = false;
+connect(one, other);
+});
     }
 
     private void connect(final int one, final int other) {
@@ -200,11 +212,14 @@ final class SimNetwork {
                 || !simulation.node(other).isUp()) {
             return; // Who starts later tries anew.
         }
+if (!SimAdmission.dials(simulation.node(one), simulation.node(other)) && !SimAdmission.dials(simulation.node(other), simulation.node(one))) {
+return;
+}
         if (isCut(one, other) || isCut(other, one)) {
             connectLater(one, other);
             return;
         }
-        if (isRefused(one, other) || isRefused(other, one)) {
+        if (!SimAdmission.admits(simulation.node(one), simulation.node(other)) || isRefused(one, other) || isRefused(other, one)) {
             connectLater(one, other);
             return;
         }
@@ -214,18 +229,16 @@ final class SimNetwork {
         generation[other][one]++;
         // An end that has not noticed that the one before is gone learns it now. Greeted is told before anything
         // arrives.
-        simulation.node(one).onReconnection(other, simulation.node(other).settings());
-        final MemberSettings settings = simulation.node(one).settings();
+        simulation.node(one).onReconnection(other, simulation.node(other).settings(), simulation.node(other).wipes()); final MemberSettings settings = simulation.node(one).settings();
+final int wipes = simulation.node(one).wipes();
         final long wayNs = plan.ways.ns(one, other);
         if (wayNs == 0) {
-            simulation.node(other).onReconnection(one, settings);
-            return;
+            simulation.node(other).onReconnection(one, settings, wipes); return;
         }
         final int ofGeneration = generation[other][one];
         simulation.queue().after(wayNs, () -> {
             if (ofGeneration == generation[other][one]) {
-                simulation.node(other).onReconnection(one, settings);
-            }
+                simulation.node(other).onReconnection(one, settings, wipes); }
         });
     }
 
@@ -246,14 +259,13 @@ final class SimNetwork {
     /** Cuts some ways for a time, as the plan has it. */
     void cutSomething() {
         if (plan.partialCuts && random.percent(50)) {
-            final int one = 1 + random.below(members);
-            final int other = 1 + random.below(members);
+            final int one = simulation.anyNode(random); final int other = simulation.anyNode(random);
             if (one != other && simulation.happens(Fault.PARTIAL_CUT)) {
                 cutWay(one, other, random.waitNs(plan.cutLengthNs));
             }
         } else if (plan.shapes && random.percent(50)) {
             // Of three members a ring reaches all, and a star is a bridge.
-            final Shape shape = members == 3 ? Shape.BRIDGE : Shape.values()[random.below(Shape.values().length)];
+            final Shape shape = simulation.members().size() <= 3 ? Shape.BRIDGE : Shape.values()[random.below(Shape.values().length)];
             if (simulation.happens(shape.fault())) {
                 final long lengthNs = random.waitNs(plan.cutLengthNs);
                 separate(shape, (one, other) -> cutWay(one, other, lengthNs));
@@ -267,11 +279,7 @@ final class SimNetwork {
     }
 
     private void separate(final Shape shape, final IntIntConsumer cutter) {
-        final int[] places = random.order(members);
-        for (int one = 0; one < members; one++) {
-            for (int other = one + 1; other < members; other++) {
-                if (!shape.joins(one, other, members)) {
-                    cutter.accept(places[one], places[other]);
+        final List<Integer> ids = simulation.members(); final int[] places = random.order(ids.size()); for (int one = 0; one < places.length; one++) { for (int other = one + 1; other < places.length; other++) { if (!shape.joins(one, other, places.length)) { cutter.accept(ids.get(places[one] - 1), ids.get(places[other] - 1));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
@@ -72,12 +73,20 @@ final class SimNode implements ReplicaEnvironment {
 
     private int timeouts = 1;
     private boolean isAbsent;
+/** A spare runs only after an operator has set it up. */
+private boolean isCommissioned;
+/** Whether it was told that it was removed. It never starts again. */
+private boolean isRetired;
+
+private final SimClusterSetting clusterSetting;
+private int directoryVersion;
+
     private Retained retained;
     private KnownPeers knownPeers = KnownPeers.NONE;
     private final RetentionNeedsConsent consent;
     private boolean isFiringTimers;
     private long latestStampMs;
-    private final NodeIdentity identity;
+    private NodeIdentity identity;
     private final FrameReader reader;
     private final UnsafeBuffer received;
     private final MemberWatch watch;
@@ -123,23 +132,25 @@ final class SimNode implements ReplicaEnvironment {
         disk = new SimDisk(simulation, id, random.split());
         program = plan.firstLevel;
         retained = new Retained(plan.retainBytes, plan.retainMs, plan.retainFreeBytes);
-        consent = new RetentionNeedsConsent(id, plan.members);
+        consent = new RetentionNeedsConsent(id);
+clusterSetting = new SimClusterSetting(simulation, id, random);
+isCommissioned = plan.membership.founders().contains(id);
         config = config(1);
-        identity = new NodeIdentity(id, config.membership());
+        
         final PeerLimits limits = new PeerLimits(plan.maxEntryBytes);
         reader = new FrameReader(limits);
         received = new UnsafeBuffer(new byte[limits.maxFrameBytes()]);
         watch = new MemberWatch(simulation, id);
         transport = new SimTransport(simulation, this, limits);
-        believedConnected = new boolean[plan.members + 1];
-        theirLevels = new int[plan.members + 1];
+        believedConnected = new boolean[plan.nodes + 1];
+        theirLevels = new int[plan.nodes + 1];
     }
 
     private ReplicaConfig config(final int timeouts) {
         final FaultPlan plan = simulation.plan();
         return new ReplicaConfig(
                 id,
-                Membership.of(IntStream.rangeClosed(1, plan.members).toArray()),
+                clusterSetting.membership(),
                 new FakeAddresses(),
                 timeouts * plan.heartbeatNs,
                 timeouts * plan.electionTimeoutNs,
@@ -162,7 +173,7 @@ final class SimNode implements ReplicaEnvironment {
 
     /** Starts the process on what the disk kept, unless it runs. */
     void start() {
-        if (isUp() || isAbsent && !simulation.isHealed()) {
+        if (isUp() || !isCommissioned || isRetired || isAbsent && !simulation.isHealed()) {
             return;
         }
         if (disk.room().isFull()) {
@@ -192,7 +203,9 @@ final class SimNode implements ReplicaEnvironment {
                     plan.retainFreeBytes * Math.min(1, generosity()));
         }
 
-        config = config(timeouts);
+        clusterSetting.onStart();
+config = config(timeouts);
+identity = new NodeIdentity(id, config.membership());
         paused = false;
         stopping = false;
         isTransferring = false;
@@ -223,6 +236,7 @@ final class SimNode implements ReplicaEnvironment {
                 disk.finishRepair();
             }
             simulation.invariants().onRestart(id, log.commitWatermark());
+simulation.invariants().member(id).joining(config.membership().isJoining());
             final SimRandom timeouts = random.split();
             replica = new Replica(
                     config,
@@ -236,15 +250,31 @@ final class SimNode implements ReplicaEnvironment {
             throw new AssertionError("no crash is due in a start", e);
         }
         clocks = new SimClockLinks(simulation, this, replica);
-        simulation.network().onStart(id);
-        wake();
-    }
+        directoryVersion = directory().version();
+simulation.network().lookForPeers(id); wake(); }
+
+/** Sets up a spare and starts it. */
+void commission() {
+if (!isCommissioned) {
+isCommissioned = true;
+clusterSetting.onCommissioned();
+start();
+}
+}
+
+/** Its machine is down until everything is healed. */
+void goAway() {
+if (isUp()) {
+isAbsent = true;
+crash("its machine fails");
+}
+}
 
     private void beginLongAbsence() {
         if (!simulation.isHealed() && simulation.happens(Fault.LONG_ABSENCE)) {
             isAbsent = true;
             final boolean forget = random.percent(50) && simulation.happens(Fault.LOST_PEERS_FILE);
-            for (int member = 1; member <= simulation.plan().members; member++) {
+            for (int member = 1; member <= simulation.plan().nodes; member++) {
                 simulation.node(member).crash("member " + id + " goes down for long");
                 if (forget) {
                     simulation.node(member).forgetPeers();
@@ -271,12 +301,11 @@ final class SimNode implements ReplicaEnvironment {
         }
         boolean wasAnyLow = false;
         boolean wasAnyFull = false;
-        for (int member = 1; member <= simulation.plan().members; member++) {
+        for (int member = 1; member <= simulation.plan().nodes; member++) {
             wasAnyLow |= simulation.node(member).disk().room().wasShort();
             wasAnyFull |= simulation.node(member).disk().room().wasFull();
         }
-        consent.onTrim(
-                retained,
+        consent.onTrim(simulation.invariants().memberships().of(simulation.invariants().member(id)).voters(), retained,
                 log,
                 simulation.invariants().member(id).entry(lastDeleted).timestampMs(),
                 latestStampMs,
@@ -338,9 +367,7 @@ final class SimNode implements ReplicaEnvironment {
             if (!disk.isDamaged()) {
                 throw e;
             }
-            if (e.lastIntactIndex() > 0 && random.percent(60)) {
-                cutOff(e);
-                if (random.percent(70)) {
+            if (e.lastIntactIndex() > 0 && random.percent(60)) { cutOff(e); if (random.percent(70) && clusterSetting.membership().equals(config.membership())) {
                     return recover();
                 }
                 trace("dies before it has written that down", 0, null);
@@ -378,6 +405,7 @@ final class SimNode implements ReplicaEnvironment {
         simulation.reached(Outcome.DAMAGE_CUT_OFF);
         disk.cutOff(damage.position());
         watch.onLoss();
+clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -427,6 +455,7 @@ final class SimNode implements ReplicaEnvironment {
         crash("its disk is replaced");
         disk.restoreCopy();
         watch.onCopy();
+clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -434,6 +463,7 @@ final class SimNode implements ReplicaEnvironment {
         disk.wipe();
         forgetPeers();
         watch.onWipe();
+clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -487,6 +517,7 @@ final class SimNode implements ReplicaEnvironment {
         disk.heal();
         clock.heal();
         resume();
+commission();
         start();
     }
 
@@ -551,22 +582,42 @@ final class SimNode implements ReplicaEnvironment {
 
     /** A connection to another member stands or is gone. */
     void onConnection(final int other, final boolean up) {
-        peerInput(() -> {
-            if (believedConnected[other] != up) {
-                trace(up ? "is connected to" : "loses", other, null);
-                believedConnected[other] = up;
-                clocks.onConnection(other, up);
-                replica.onPeerConnection(other, up);
-            }
-        });
-    }
+        peerInput(() -> setConnected(other, up));
+}
+
+private void setConnected(final int other, final boolean up) {
+if (believedConnected[other] != up) { trace(up ? "is connected to" : "loses", other, null); believedConnected[other] = up; simulation.invariants().member(id).connected(other, up); clocks.onConnection(other, up); replica.onPeerConnection(other, up); } }
+
+/** Another node's handshake says that this one was removed. */
+void onToldOfRemoval(final int reporter) {
+peerInput(() -> replica.onRemoved(reporter));
+}
+
+/** Does what {@code PeerLinks} does: dials new peers, and tells and disconnects removed ones. */
+private void followDirectory() {
+for (int other = 1; other < believedConnected.length; other++) {
+if (believedConnected[other] && directory().isRemoved(other)) {
+if (simulation.network().reaches(id, other) && random.percent(80)) {
+simulation.node(other).onToldOfRemoval(id);
+}
+simulation.network().breakConnection(id, other);
+setConnected(other, false);
+wake();
+}
+}
+if (directory().version() != directoryVersion && simulation.plan().membership.changes()) {
+directoryVersion = directory().version();
+simulation.network().lookForPeers(id);
+}
+}
 
     /** A new connection stands; the one before may have gone unnoticed. */
-    void onReconnection(final int other, final MemberSettings settings) {
+    void onReconnection(final int other, final MemberSettings settings, final int theirWipes) {
         onConnection(other, false);
         peerInput(() -> {
             theirLevels[other] = settings.speaks();
             consent.onGreeting(other, settings);
+simulation.invariants().onHandshake(id, other, settings.blank() && simulation.node(other).wipes() == theirWipes);
             replica.onPeerGreeting(other, settings);
         });
         onConnection(other, true);
@@ -600,10 +651,9 @@ final class SimNode implements ReplicaEnvironment {
     /** The level rises by itself: nobody may be away who might come back with the old program. */
     void checkThatAllSpeak(final int level) {
         // To keep a disk from filling, it rises without a member that is away, unless that one is known to be old.
-        final boolean isUrgent = IntStream.rangeClosed(1, simulation.plan().members)
+        final boolean isUrgent = IntStream.rangeClosed(1, simulation.plan().nodes)
                 .anyMatch(member -> simulation.node(member).disk().room().wasFull());
-        for (int other = 1; other < believedConnected.length; other++) {
-            final boolean objects = believedConnected[other]
+        for (final int other : simulation.members()) { final boolean objects = believedConnected[other]
                     ? theirLevels[other] < level
                     : !isUrgent || knownPeers.levels().getOrDefault(other, level) < level;
             if (other != id && objects) {
@@ -710,6 +760,7 @@ final class SimNode implements ReplicaEnvironment {
             isFiringTimers = false;
             clocks.fireTimers();
             replica.sendPending();
+followDirectory();
             if (!replica.isBatching()) {
                 disk.requestFlush(replica.hasUnflushedHardState());
             }
@@ -733,10 +784,11 @@ final class SimNode implements ReplicaEnvironment {
         observe();
         watch.onLog(log);
         watch.onTable(replica.table());
+watch.onMembership(log.membership(), directory().settled());
         refuseOldMembers();
         checkThatTransfersEnd();
         checkThatGatheringEnds();
-        if (stopping && replica.isShutdownReady()) {
+        if (isRetired || stopping && replica.isShutdownReady()) {
             crash("stopped");
             return;
         }
@@ -778,7 +830,8 @@ final class SimNode implements ReplicaEnvironment {
         }
     }
 
-    private void observe() {
+    /** Tells the invariants what it has committed. */
+void observe() {
         watch.onCommit(replica.commitIndex());
     }
 
@@ -826,6 +879,16 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
+public void onRemoved(final int reporter) {
+if (!simulation.invariants().memberships().committed().removed().contains(id)) {
+throw new BrokenInvariant("ToldTruth", "member " + id + " is told by " + reporter + " that it was removed");
+}
+trace("is told that it was removed by", reporter, null);
+simulation.reached(Outcome.REMOVED_MEMBER_STOPPED);
+isRetired = true;
+}
+
+@Override
     public KnownPeers knownPeers() {
         return knownPeers;
     }
@@ -897,7 +960,11 @@ final class SimNode implements ReplicaEnvironment {
         return watch;
     }
 
-    ReplicaLog log() {
+    PeerDirectory directory() {
+return replica.directory();
+}
+
+ReplicaLog log() {
         return log;
     }
 

@@ -25,6 +25,7 @@ import java.util.List;
 final class Simulation {
     private static final int LIVENESS_TIMEOUTS = 12;
     private static final int SETTLING_TIMEOUTS = 4;
+private static final int OPERATORS = 2;
     private static final int SUCCESSION_TIMEOUTS = 4;
     private static final int SUCCESSION_ROUND_TRIPS = 6;
     private static final long LOOK_NS = 5_000_000;
@@ -58,7 +59,10 @@ final class Simulation {
     private final WriterPlan writerPlan;
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
-    private boolean healed;
+    private final List<SimOperator> operators = new ArrayList<>();
+private final MembershipLiveness membershipLiveness;
+
+private boolean healed;
     private long step;
     private long lastStep = Long.MAX_VALUE;
     private int occurrences;
@@ -77,11 +81,11 @@ final class Simulation {
         this.defect = defect;
         this.omissions = omissions;
         final SimRandom random = new SimRandom(seed);
-        plan = new FaultPlan(random.split());
-        invariants = new Invariants(plan.members);
+        plan = new FaultPlan(seed, random.split());
+        invariants = new Invariants(plan.nodes, plan.membership.founders());
         network = new SimNetwork(this, random.split());
         faults = new Faults(this, random.split());
-        nodes = new SimNode[plan.members];
+        nodes = new SimNode[plan.nodes];
         for (int i = 0; i < nodes.length; i++) {
             nodes[i] = new SimNode(this, i + 1, random.split());
         }
@@ -100,6 +104,10 @@ final class Simulation {
         if (writerPlan.failovers()) {
             queue.at(0, new SimFailovers(this, ++id, random.split())::step);
         }
+while (plan.membership.changes() && operators.size() < OPERATORS) {
+operators.add(new SimOperator(this, ++id, random.split()));
+}
+membershipLiveness = new MembershipLiveness(this, operators);
     }
 
     /**
@@ -117,14 +125,20 @@ final class Simulation {
             }
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
-            faults.start();
+            operators.forEach(operator -> queue.at(0, operator::step));
+faults.start();
             runUntil(plan.durationNs);
             healed = true;
             for (final SimClient client : clients) {
                 client.stop();
             }
-            heal();
+            faults.keepRemovedMembersAway();
+heal();
             plan.ways.shorten(BLANK_SHARE);
+if (plan.membership.changes() && !finishChanges()) {
+reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
+return;
+}
             comeToBeWhole();
             plan.ways.shorten(SOUND_SHARE);
             faults.breakMinority();
@@ -139,8 +153,10 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
-            comeToBeSucceeded();
-            invariants.atEnd();
+            if (members().size() > 2) {
+comeToBeSucceeded();
+}
+invariants.atEnd();
         } catch (final Ended e) {
             throw e;
         } catch (final Error | RuntimeException e) {
@@ -181,9 +197,29 @@ final class Simulation {
         trace(0, "everything is healed", 0, 0, 0, null);
         network.heal();
         for (final SimNode node : nodes) {
-            node.heal();
-        }
-    }
+            if (!faults.isBroken(node.id())) {
+node.heal();
+}
+}
+}
+
+/** Every step of a change takes bounded time. Returns false if the cluster cannot be expected to continue. */
+private boolean finishChanges() {
+runUntil(queue.nowNs() + plan.electionTimeoutNs); // Requests may still be in flight.
+long progressNs = queue.nowNs();
+long index = 0;
+for (String why = membershipLiveness.unfinishedChange(); why != null; why = membershipLiveness.unfinishedChange()) {
+if (invariants.memberships().committed().index() > index) {
+index = invariants.memberships().committed().index();
+progressNs = queue.nowNs();
+}
+if (isOverdue(progressNs) && membershipLiveness.isMajorityLost()) {
+return false;
+}
+lookAgain(progressNs, why);
+}
+return true;
+}
 
     /**
      * All are connected, so that who is blank is brought up to date: without that, a minority's failure could leave no
@@ -264,8 +300,7 @@ final class Simulation {
 
     /** Whether a member that is not sound had begun a later term: then it deposes the leader when it comes back. */
     private boolean isAnyMemberAhead(final long term) {
-        for (final SimNode node : nodes) {
-            if (invariants.member(node.id()).term() > term) {
+        for (final int id : members()) { if (invariants.member(id).term() > term) {
                 return true;
             }
         }
@@ -289,8 +324,11 @@ final class Simulation {
         return leader == null || faults.isBroken(leader.id()) ? null : leader;
     }
 
-    private void lookAgain(final long sinceNs, final String why) {
-        if (queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs())) {
+    private boolean isOverdue(final long sinceNs) {
+return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
+}
+
+private void lookAgain(final long sinceNs, final String why) { if (isOverdue(sinceNs)) {
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);
         }
@@ -314,9 +352,8 @@ final class Simulation {
 
     /** Why the cluster is not at rest, or null. */
     private String unrest() {
-        int leaders = 0;
-        long term = 0;
-        for (final SimNode node : nodes) {
+        final List<SimNode> members = members().stream().map(this::node).toList();
+int leaders = 0; long term = 0; for (final SimNode node : members) {
             if (!node.isUp()) {
                 return "member " + node.id() + " is down";
             }
@@ -326,8 +363,7 @@ final class Simulation {
         if (leaders != 1) {
             return leaders + " leaders";
         }
-        for (final SimNode node : nodes) {
-            if (node.term() != term) {
+        for (final SimNode node : members) { if (node.term() != term) {
                 return "member " + node.id() + " is in term " + node.term() + ", others in " + term;
             }
         }
@@ -344,12 +380,12 @@ final class Simulation {
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
         }
-        for (final SimNode node : nodes) {
-            if (!node.isTableReady()) {
+        for (final SimNode node : members) { if (!node.isTableReady()) {
                 return "the table of member " + node.id() + " is not ready";
             }
         }
-        return invariants.difference();
+        final String removed = membershipLiveness.runningRemovedMember();
+return removed != null ? removed : invariants.difference();
     }
 
     // What happens.
@@ -431,6 +467,20 @@ final class Simulation {
     SimNode node(final int id) {
         return nodes[id - 1];
     }
+
+/** The voters and learners of the newest committed membership. */
+List<Integer> members() {
+return invariants.memberships().committed().members();
+}
+
+/** A random member, or now and then a node that is not a member yet or no longer. */
+int anyNode(final SimRandom random) {
+if (plan.membership.changes() && !healed && random.percent(15)) {
+return 1 + random.below(plan.nodes);
+}
+final List<Integer> members = members();
+return members.get(random.below(members.size()));
+}
 
     /** The member that leads, as it believes itself, in the highest term; null if none does. */
     SimNode leader() {

@@ -1,21 +1,51 @@
 package io.quorumlog.sim.invariant;
 
+import io.quorumlog.codec.peer.VoteReply;
+import io.quorumlog.codec.peer.PeerMessage;
+import java.util.HashSet;
+import java.util.Set;
 import io.quorumlog.raft.RoleKind;
 import org.agrona.collections.Long2LongHashMap;
 
-/** At most one leader can be elected in a given term (thesis figure 3.2, 3.4); nor is one elected twice. */
+/** At most one leader can be elected in a given term (thesis figure 3.2, 3.4); nor is one elected twice.
+ * Only voters campaign, and a leader has the votes of a majority of the voters in its log. Blank votes count only among the founders. */
 final class ElectionSafety extends SimulationInvariant {
     private static final long NONE = -1;
 
-    private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
+    private record Vote(long term, int voter, int candidate) {}
+
+private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
+private final Set<Vote> votes = new HashSet<>();
+private final Set<Vote> blankVotes = new HashSet<>();
+private final Memberships memberships;
+
+ElectionSafety(final Memberships memberships) {
+this.memberships = memberships;
+}
+
+@Override
+void onSend(final ObservedMember member, final int to, final PeerMessage message) {
+if (message instanceof VoteReply reply && reply.isGranted() && !reply.isPreVote() && !reply.isInquiry()) {
+(member.isBlank() ? blankVotes : votes).add(new Vote(reply.term(), member.id(), to));
+}
+}
 
     @Override
     void onRole(final ObservedMember member, final RoleKind role, final long term) {
-        if (role == RoleKind.LEADER) {
+        final ObservedMembership membership = memberships.of(member);
+if (role != RoleKind.FOLLOWER && !membership.voters().contains(member.id())) {
+throw broken(member + " campaigns, but is not among the " + membership);
+}
+if (role == RoleKind.LEADER) {
             final long other = leaders.put(term, member.id());
             if (other != NONE) {
-                throw broken("term " + term + " has leaders " + other + " and " + member.id());
-            }
-        }
-    }
+                throw broken("term " + term + " has leaders " + other + " and " + member.id()); }
+if (!membership.hasMajority(id -> id == member.id() || counts(new Vote(term, id, member.id()), membership))) {
+throw broken(member + " is elected without a majority of " + membership);
+}
+} }
+
+private boolean counts(final Vote vote, final ObservedMembership membership) {
+return votes.contains(vote) || !membership.isChanged() && blankVotes.contains(vote);
+}
 }

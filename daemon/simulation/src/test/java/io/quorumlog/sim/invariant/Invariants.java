@@ -1,5 +1,7 @@
 package io.quorumlog.sim.invariant;
 
+import io.quorumlog.codec.peer.MembersMessage;
+import java.util.List;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.record.Level;
@@ -31,28 +33,32 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final ObservedMember[] members;
+private final Memberships memberships;
     private final SimulationInvariant[] rules;
 
-    /** @param members ids are 1 to this */
-    public Invariants(final int members) {
+    /** @param members the number of nodes, including spares; ids are 1 to this */ public Invariants(final int members, final List<Integer> founders) {
+memberships = new Memberships(committed, founders);
         this.members = new ObservedMember[members];
         for (int i = 0; i < members; i++) {
             this.members[i] = new ObservedMember(i + 1);
         }
         rules = new SimulationInvariant[] {
-            new ElectionSafety(),
+            new ElectionSafety(memberships),
             new LeaderAppendOnly(),
             new LogMatching(),
             new LeaderCompleteness(committed),
             new StateMachineSafety(committed),
-            new CommitNeedsMajority(this.members),
+            new CommitNeedsMajority(this.members, memberships),
+new OneChangeAtATime(memberships),
+new MembershipFollowsLog(memberships),
+new BlankMembersAndChanges(this.members, memberships),
             new MonotoneState(),
             new PromisesAreDurable(),
             new FlushedIsKept(committed),
             new BeginIsWhole(committed),
             new TrimIsAgreed(committed),
             new LevelIsAgreed(committed),
-            new BlankVotesAreInquired(this.members),
+            new BlankVotesAreInquired(founders.stream().map(this::member).toArray(ObservedMember[]::new)),
             new BlanknessEndsWhole(committed),
             new TimestampsNeverDecrease(),
             new StampsAreNotAhead(),
@@ -72,7 +78,11 @@ public final class Invariants {
         return committed;
     }
 
-    public ObservedMember member(final int id) {
+    public Memberships memberships() {
+return memberships;
+}
+
+public ObservedMember member(final int id) {
         return members[id - 1];
     }
 
@@ -88,6 +98,9 @@ public final class Invariants {
                 rule.onEntry(member, entry);
             }
             member.append(entry);
+if (entry.kind() == RecordKind.MEMBERS) {
+memberships.onWritten(entry);
+}
         } else if (record.kind() == RecordKind.FILE_HEADER) {
             onFileHeader(member, record);
         } else if (record.kind() == RecordKind.FILE_STATE) {
@@ -200,8 +213,21 @@ public final class Invariants {
         tables.check(member(id), rows);
     }
 
-    public void onSend(final int id, final int to, final PeerMessage message) {
-        if (message instanceof ReadIndexMessage) {
+    /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */
+public void onMembership(final int id, final long newestIndex, final long announcedIndex) {
+for (final SimulationInvariant rule : rules) {
+rule.onMembership(member(id), newestIndex, announcedIndex);
+}
+}
+
+/** @param isOtherBlank whether the handshake says so, and describes the other node's current disk */
+public void onHandshake(final int id, final int other, final boolean isOtherBlank) {
+for (final SimulationInvariant rule : rules) {
+rule.onHandshake(member(id), other, isOtherBlank);
+}
+}
+
+public void onSend(final int id, final int to, final PeerMessage message) { if (message instanceof ReadIndexMessage || message instanceof MembersMessage) {
             return; // It has no term, and promises nothing about the sender's disk.
         }
         final ObservedMember member = member(id);
@@ -229,8 +255,7 @@ public final class Invariants {
     /** Members that are blank, by their disks. */
     public int blankMembers() {
         int count = 0;
-        for (final ObservedMember member : members) {
-            count += member.isBlank() ? 1 : 0;
+        for (final int id : memberships.committed().members()) { count += member(id).isBlank() ? 1 : 0;
         }
         return count;
     }
@@ -323,8 +348,7 @@ public final class Invariants {
 
     /** Why the members' logs are not all the same and committed, or null. */
     public String difference() {
-        for (final ObservedMember member : members) {
-            if (member.commitIndex() != committed.lastIndex() || member.lastIndex() != committed.lastIndex()) {
+        for (final int id : memberships.committed().members()) { final ObservedMember member = member(id); if (member.commitIndex() != committed.lastIndex() || member.lastIndex() != committed.lastIndex()) {
                 return member + ", committed are " + committed.lastIndex();
             }
         }

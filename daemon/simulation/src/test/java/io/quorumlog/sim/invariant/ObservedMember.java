@@ -1,5 +1,6 @@
 package io.quorumlog.sim.invariant;
 
+import java.util.BitSet;
 import io.quorumlog.raft.RoleKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class ObservedMember {
     private long durableBeforeRestart;
 
     private boolean restarting;
+private boolean joining;
+private final BitSet connected = new BitSet();
+
     /** The end of its log was cut off, and none of its records says so: what it kept may say that it is not blank. */
     private boolean lossUnrecorded;
 
@@ -166,7 +170,25 @@ public final class ObservedMember {
         return latestStampMs;
     }
 
-    // What Invariants has seen.
+    /** Sets whether its process has the setting {@code join}. */
+public void joining(final boolean isJoining) {
+joining = isJoining;
+}
+
+boolean isJoining() {
+return joining;
+}
+
+/** Sets whether its process believes that it is connected to another node. */
+public void connected(final int other, final boolean up) {
+connected.set(other, up);
+}
+
+boolean isConnectedTo(final int other) {
+return connected.get(other);
+}
+
+// What Invariants has seen.
 
     void onRecord() {
         lastSeq++;
@@ -254,6 +276,7 @@ public final class ObservedMember {
     /** Forgets everything: what survived a crash is read from the disk anew, and all of that is durable. */
     void restart() {
         restarting = true;
+connected.clear();
         durableBeforeRestart = durableSeq;
         durableSeq = 0;
         hardStateSeq = 0;

@@ -28,7 +28,13 @@ abstract class SimulationInvariant {
     /** An entry is committed for the first time; the log does not hold it yet. */
     void onCommitted(final ObservedEntry entry) {}
 
-    /** A member sends a message. */
+    /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */
+void onMembership(final ObservedMember member, final long newestIndex, final long announcedIndex) {}
+
+/** A member reads the handshake of a new connection. */
+void onHandshake(final ObservedMember member, final int other, final boolean isOtherBlank) {}
+
+/** A member sends a message. */
     void onSend(final ObservedMember member, final int to, final PeerMessage message) {}
 
     /** A member has come up again; what it shows is what its disk kept. */
