@@ -97,9 +97,10 @@ public final class ClusterClock {
         comparison = new ClockComparison(peers.length);
         if (isPending && !canCompare()) {
             settle(true);
-        } else if (old.length < ENOUGH) {
+        } else if (old.length < ENOUGH && canCompare()) {
             // Nobody was asked while there were too few to compare with.
             Arrays.stream(peers).forEach(peer -> peer.isToBeAsked = true);
+            waitForAnswers();
         }
     }
 

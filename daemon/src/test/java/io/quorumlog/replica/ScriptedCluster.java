@@ -53,10 +53,23 @@ final class ScriptedCluster {
     /** Bootstraps a cluster. {@code handshake} changes what the members first say about themselves. */
     ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
         membership = Membership.of(IntStream.rangeClosed(1, size).toArray());
-        membership.ids().forEach(id -> members.add(new Member(id)));
+        membership.ids().forEach(id -> members.add(new Member(id, membership)));
         connect(members, handshake);
         await("the bootstrap", () -> members.stream().allMatch(each -> each.replica.commitIndex() > 0));
         run(100);
+    }
+
+    /** Starts the node with the next ID with {@code join=true}. It is not connected. */
+    Member newNode() {
+        final int id = members.size() + 1;
+        members.add(new Member(id, Membership.joining(id, 1, id)));
+        return members.get(id - 1);
+    }
+
+    /** Gives a member an empty disk. It must be cut off. */
+    Member wipe(final Member member) {
+        members.set(member.id - 1, new Member(member.id, member.configured));
+        return members.get(member.id - 1);
     }
 
     /** Waits until one of these members leads. */
@@ -130,23 +143,25 @@ final class ScriptedCluster {
         final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
+        private final Membership configured;
         private int claimedFor;
         private long nowNs;
 
-        private Member(final int id) {
+        private Member(final int id, final Membership configured) {
             this.id = id;
+            this.configured = configured;
             restart();
         }
 
         /** Starts from the member's files. It must be cut off. */
         void restart() {
-            final NodeIdentity identity = new NodeIdentity(id, membership);
+            final NodeIdentity identity = new NodeIdentity(id, configured);
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
             stream.reopen(recovered);
             log = new ReplicaLog(stream, recovered, identity);
             final ReplicaConfig config = new ReplicaConfig(
                     id,
-                    membership,
+                    configured,
                     new FakeAddresses(),
                     HEARTBEAT_NS,
                     6 * HEARTBEAT_NS,
@@ -208,7 +223,7 @@ final class ScriptedCluster {
 
         @Override
         public void commit(final int length) {
-            if (length > 0) {
+            if (length > 0 && claimedFor <= members.size()) {
                 members.get(claimedFor - 1).inbox.add(new Frame(this, Arrays.copyOf(claimed.byteArray(), length)));
             }
         }

@@ -83,7 +83,11 @@ class NetMemoryTest {
         final long fits = NetMemory.allowedBytes(160 * MEBIBYTE, 256 * MEBIBYTE, heap);
         final long tooSmall = NetMemory.allowedBytes(160 * MEBIBYTE, 128 * MEBIBYTE, heap);
 
-        assertEquals(NetMemory.of(settings(2, 1 << 20), 160 * MEBIBYTE), NetMemory.of(settings(2, 1 << 20), fits));
+        // Three members have room to grow to five.
+        final NetMemory memory = NetMemory.of(settings(2, 1 << 20), fits);
+        assertEquals(NetMemory.of(settings(4, 1 << 20), fits), memory);
+        assertEquals(4, memory.maxPeers());
+        assertTrue(memory.outputBytes() >= 12 * MEBIBYTE, memory.toString());
         final IOException e = assertThrows(IOException.class, () -> NetMemory.of(settings(2, 1 << 20), tooSmall));
         assertTrue(e.getMessage().contains("but only 0 MiB"), e.getMessage());
     }
