@@ -2,6 +2,7 @@ package io.quorumlog.codec.server;
 
 import static io.quorumlog.codec.server.RespLimits.MAX_ARGUMENTS;
 import static io.quorumlog.codec.server.RespLimits.MAX_ECHO_BYTES;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
@@ -30,6 +31,7 @@ public final class Request {
     private int start;
     private int argumentCount;
     private boolean inline;
+    private Command knownCommand; // null unless the parser has recognized it
     private int[] offsets = new int[FEW_ARGUMENTS]; // relative to start: the bytes may move between two calls of parse
     private int[] lengths = new int[FEW_ARGUMENTS];
 
@@ -93,7 +95,7 @@ public final class Request {
 
     /** The command that the first word names; null if it is unknown. */
     public Command command() {
-        return Command.find(buffer, argumentOffset(0), argumentLength(0));
+        return knownCommand != null ? knownCommand : Command.find(buffer, argumentOffset(0), argumentLength(0));
     }
 
     boolean echoesText() {
@@ -124,7 +126,15 @@ public final class Request {
             return NOT_A_NUMBER;
         }
         long value = 0;
-        for (int k = 0; k < length; k++) {
+        int k = 0;
+        for (; k + Long.BYTES <= length; k += Long.BYTES) {
+            long digits = eightDigits(buffer.getLong(offset + k, LITTLE_ENDIAN));
+            if (digits == NOT_A_NUMBER) {
+                return NOT_A_NUMBER;
+            }
+            value = value * 100_000_000 + digits;
+        }
+        for (; k < length; k++) {
             int digit = buffer.getByte(offset + k) - '0';
             if (digit < 0 || digit > 9) {
                 return NOT_A_NUMBER;
@@ -132,6 +142,17 @@ public final class Request {
             value = value * 10 + digit;
         }
         return value < 0 ? NOT_A_NUMBER : value; // 19 digits reach 10^19 - 1 < 2^64: an overflow shows in the sign
+    }
+
+    /** Converts eight characters at once, the first in the lowest byte. Every APPENDONCE has an ID of about 16 digits. */
+    private static long eightDigits(long characters) {
+        long digits = characters ^ 0x3030_3030_3030_3030L;
+        if (((digits | (digits + 0x0606_0606_0606_0606L)) & 0xF0F0_F0F0_F0F0_F0F0L) != 0) {
+            return NOT_A_NUMBER; // a byte is above 9
+        }
+        long pairs = (digits * 10 + (digits >>> 8)) & 0x00FF_00FF_00FF_00FFL;
+        long fours = (pairs * 100 + (pairs >>> 16)) & 0x0000_FFFF_0000_FFFFL;
+        return (fours * 10_000 + (fours >>> 32)) & 0xFFFF_FFFFL;
     }
 
     /** Whether argument {@code i} consists of digits with a leading zero, and is no number for that reason. */
@@ -204,6 +225,14 @@ public final class Request {
     void begin(boolean inline) {
         this.inline = inline;
         argumentCount = 0;
+        knownCommand = null;
+    }
+
+    /** Begins an array whose command word needs no lookup. */
+    void begin(Command command, int wordOffset, int wordLength) {
+        begin(false);
+        add(wordOffset, wordLength);
+        knownCommand = command;
     }
 
     /** The request's bytes are in {@code buffer} now, and all offsets count from {@code start}. */

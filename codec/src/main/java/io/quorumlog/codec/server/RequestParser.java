@@ -11,6 +11,7 @@ import static io.quorumlog.codec.server.RespLimits.MAX_SKIPPED_BYTES;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.command.Command;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -105,6 +106,16 @@ public final class RequestParser {
     private static final int APPEND_WORD_OFFSET = 8;
     private static final int APPEND_WORD_LENGTH = 6;
 
+    /** The same for APPENDONCE, up to its first argument. The last of the three words overlaps the second. */
+    private static final UnsafeBuffer ONCE_HEAD = new UnsafeBuffer("*4\r\n$10\r\nAPPENDONCE\r\n".getBytes(US_ASCII));
+
+    private static final int ONCE_HEAD_LENGTH = ONCE_HEAD.capacity();
+    private static final long ONCE_HEAD_FIRST = ONCE_HEAD.getLong(0, LITTLE_ENDIAN);
+    private static final long ONCE_HEAD_SECOND = ONCE_HEAD.getLong(Long.BYTES, LITTLE_ENDIAN);
+    private static final long ONCE_HEAD_LAST = ONCE_HEAD.getLong(ONCE_HEAD_LENGTH - Long.BYTES, LITTLE_ENDIAN);
+    private static final int ONCE_WORD_OFFSET = 9;
+    private static final int ONCE_WORD_LENGTH = 10;
+
     private static final short CR_LF = '\r' | '\n' << Byte.SIZE;
 
     private static final String TLS_REFUSAL = "TLS is not enabled on this connection";
@@ -169,6 +180,10 @@ public final class RequestParser {
                 case START -> {
                     if (isAppend(buffer, index, limit)) {
                         index = appendBegins(index);
+                        continue;
+                    }
+                    if (isAppendOnce(buffer, index, limit)) {
+                        index = appendOnceBegins(index);
                         continue;
                     }
                     boolean array = buffer.getByte(index) == '*';
@@ -328,11 +343,25 @@ public final class RequestParser {
 
     private int appendBegins(int index) {
         proxyHeader.pass();
-        request.begin(false);
-        request.add(APPEND_WORD_OFFSET, APPEND_WORD_LENGTH);
+        request.begin(Command.APPEND, APPEND_WORD_OFFSET, APPEND_WORD_LENGTH);
         argumentsLeft = 1;
         state = State.BULK_LENGTH;
         return index + APPEND_HEAD.capacity();
+    }
+
+    private static boolean isAppendOnce(DirectBuffer buffer, int index, int limit) {
+        return limit - index >= ONCE_HEAD_LENGTH
+                && buffer.getLong(index, LITTLE_ENDIAN) == ONCE_HEAD_FIRST
+                && buffer.getLong(index + Long.BYTES, LITTLE_ENDIAN) == ONCE_HEAD_SECOND
+                && buffer.getLong(index + ONCE_HEAD_LENGTH - Long.BYTES, LITTLE_ENDIAN) == ONCE_HEAD_LAST;
+    }
+
+    private int appendOnceBegins(int index) {
+        proxyHeader.pass();
+        request.begin(Command.APPENDONCE, ONCE_WORD_OFFSET, ONCE_WORD_LENGTH);
+        argumentsLeft = 3;
+        state = State.BULK_TYPE;
+        return index + ONCE_HEAD_LENGTH;
     }
 
     private int digit(byte b, int max, State whenEnded, int index) {

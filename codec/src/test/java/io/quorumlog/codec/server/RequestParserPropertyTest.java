@@ -41,6 +41,7 @@ class RequestParserPropertyTest {
             + "appendif  12 two  words \n"
             + array("APPENDIF", "7", "x".repeat(30))
             + array("APPENX", "7")
+            + array("APPENDONCE", "12", "3", "z")
             + array("READ", "1", "COUNT", "10")
             + "APPEND " + "y".repeat(30) + "\r\n"
             + array("")
@@ -51,7 +52,7 @@ class RequestParserPropertyTest {
         byte[] input = bytes(STREAM);
         List<String> expected = SlowParser.found(MAX_PAYLOAD, input);
 
-        assertEquals(12, expected.size());
+        assertEquals(13, expected.size());
         for (int first = 0; first <= input.length; first++) {
             for (int second = 0; second <= input.length - first; second++) {
                 assertEquals(expected, ParserDriver.found(MAX_PAYLOAD, input, first, second), first + "," + second);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.command.Command;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,34 @@ class RequestTest {
     @CsvSource({"0,0", "1,1", "10,10", "4294967296,4294967296", "9223372036854775807,9223372036854775807"})
     void plainDecimalDigitsAreANumber(String argument, long number) {
         assertEquals(number, request(argument).argumentAsLong(0));
+    }
+
+    /** Eight digits are converted at once, so every position and length matters. */
+    @Test
+    void everyByteAtEveryPositionIsADigitOrSpoilsTheNumber() {
+        for (int length = 2; length <= 19; length++) {
+            for (int position = 1; position < length; position++) {
+                for (char c = 0; c <= 0xFF; c++) {
+                    StringBuilder text = new StringBuilder("1928374650918273645".substring(0, length));
+                    text.setCharAt(position, c);
+                    long expected = c >= '0' && c <= '9' ? Long.parseLong(text.toString()) : Request.NOT_A_NUMBER;
+                    assertEquals(expected, request(text.toString()).argumentAsLong(0), text::toString);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aRecognizedCommandIsForgottenWithItsRequest() {
+        UnsafeBuffer buffer = new UnsafeBuffer(
+                bytes(array("APPENDONCE", "1", "2", "x") + array("PING") + array("APPEND", "x") + "LAST\n"));
+        RequestParser parser = new RequestParser(1000);
+        int offset = 0;
+        for (Command command : new Command[] {Command.APPENDONCE, Command.PING, Command.APPEND, Command.LAST}) {
+            assertEquals(RequestParser.Result.REQUEST, parser.parse(buffer, offset, buffer.capacity()));
+            assertEquals(command, parser.request().command());
+            offset += parser.consumed();
+        }
     }
 
     @ParameterizedTest
