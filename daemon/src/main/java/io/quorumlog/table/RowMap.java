@@ -12,6 +12,10 @@ import org.agrona.collections.LongArrayList;
  * packed into pages, so that the garbage collector sees few objects, and only a page split allocates.
  */
 public final class RowMap {
+    private static final int HINT_BITS = 14;
+    /** A hint is a page number followed by a slot. Even the smallest rows leave a page with fewer slots than this allows. */
+    private static final int SLOT_BITS = 10;
+
     /** None is empty. */
     private final List<Page> pages = new ArrayList<>();
     /** The {@link Page#prefix} of each page's first key, so that a search touches only the page that it ends in. */
@@ -20,7 +24,14 @@ public final class RowMap {
     private final int[] countsByType = new int[256];
     private final byte[] key = new byte[TableEntry.MAX_ROW_BYTES];
     private final Row found = new Row();
+    /**
+     * Where a key was last found, by a hash of its prefix. This spares every member two binary searches per append. A hint
+     * is verified before it is used, so moving a row need not update it.
+     */
+    private int[] hints = {};
+
     private int keyLength;
+    private long keyPrefix;
     private long bytes;
     private long version;
 
@@ -31,9 +42,25 @@ public final class RowMap {
         if (pages.isEmpty()) {
             return false;
         }
-        final int page = pageOf(source, offset, length);
-        final int slot = pages.get(page).search(key, keyLength);
-        return slot >= 0 && moveTo(page, slot, row);
+        setKey(source, offset, length);
+        final int hint = (int) ((keyPrefix * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - HINT_BITS));
+        int page = hints[hint] >>> SLOT_BITS;
+        int slot = hints[hint] & ((1 << SLOT_BITS) - 1);
+        if (!isKeyAt(page, slot)) {
+            page = pageOfKey();
+            slot = pages.get(page).search(key, keyLength);
+            if (slot < 0) {
+                return false;
+            }
+            hints[hint] = page << SLOT_BITS | slot;
+        }
+        return moveTo(page, slot, row);
+    }
+
+    private boolean isKeyAt(final int page, final int slot) {
+        return page < pages.size()
+                && slot < pages.get(page).count()
+                && pages.get(page).compare(slot, key, keyLength) == 0;
     }
 
     /** Moves {@code row} to the first row whose key is greater than this one. Returns false if there is none. */
@@ -41,7 +68,8 @@ public final class RowMap {
         if (pages.isEmpty()) {
             return false;
         }
-        final int page = pageOf(source, offset, length);
+        setKey(source, offset, length);
+        final int page = pageOfKey();
         final int slot = pages.get(page).search(key, keyLength);
         return moveTo(page, slot >= 0 ? slot + 1 : -slot - 1, row);
     }
@@ -59,17 +87,20 @@ public final class RowMap {
         return page + 1 < pages.size() && moveTo(page + 1, 0, row);
     }
 
-    /** Copies the key to {@link #key}, and returns the last page that starts at or before it, or else the first. */
-    private int pageOf(final DirectBuffer source, final int offset, final int length) {
+    private void setKey(final DirectBuffer source, final int offset, final int length) {
         source.getBytes(offset, key, 0, length);
         keyLength = length;
-        final long prefix = Page.prefix(key, 0, length);
+        keyPrefix = Page.prefix(key, 0, length);
+    }
+
+    /** The last page that starts at or before {@link #key}, or else the first. */
+    private int pageOfKey() {
         int low = 1;
         int high = pages.size() - 1;
         while (low <= high) {
             final int middle = (low + high) >>> 1;
-            final int order = Long.compareUnsigned(prefixes.getLong(middle), prefix);
-            if (order < 0 || (order == 0 && pages.get(middle).compare(0, key, length) <= 0)) {
+            final int order = Long.compareUnsigned(prefixes.getLong(middle), keyPrefix);
+            if (order < 0 || (order == 0 && pages.get(middle).compare(0, key, keyLength) <= 0)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -105,9 +136,11 @@ public final class RowMap {
         if (pages.isEmpty()) {
             pages.add(new Page());
             prefixes.addLong(0);
+            hints = hints.length == 0 ? new int[1 << HINT_BITS] : hints;
         }
         final int rowBytes = Page.ROW_OVERHEAD + length + valueLength;
-        int number = pageOf(source, offset, length);
+        setKey(source, offset, length);
+        int number = pageOfKey();
         if (pages.get(number).usedBytes() + rowBytes > Page.BYTES) {
             final Page upper = new Page();
             pages.get(number).moveTo(upper, pages.get(number).middleSlot());
