@@ -11,5 +11,5 @@ package io.quorumlog.table;
  */
 public record TableLimits(
         int checkpointSliceBytes, int loadSliceBytes, int searchReads, int unnamedWriters, int namedWriters) {
-    public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 128 * 1024, 16, 16_384, 1024);
+    public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 }
