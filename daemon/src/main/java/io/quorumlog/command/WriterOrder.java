@@ -13,7 +13,16 @@ public final class WriterOrder {
     /** With refusals for more writers than this, the connection takes no more appends of any writer. */
     private static final int MAX_WRITERS = 16;
 
-    private record Refused(long lowest, long highest) {}
+    /**
+     * All numbers from {@code lowest} to {@code runEnd} were refused. Those above may have gaps, which would take unbounded
+     * memory to remember. {@code latest} is the most recent refusal.
+     */
+    private record Refused(long lowest, long runEnd, long highest, long latest) {
+        Refused and(final long seq) {
+            final long end = seq < lowest - 1 || seq - 1 == runEnd ? seq : runEnd;
+            return new Refused(Math.min(lowest, seq), end, Math.max(highest, seq), seq);
+        }
+    }
 
     private @Nullable Map<Long, Refused> refused;
     private boolean isOverflowed;
@@ -37,10 +46,7 @@ public final class WriterOrder {
             isOverflowed = true;
             return;
         }
-        refused.merge(
-                writer,
-                new Refused(seq, seq),
-                (known, unused) -> new Refused(Math.min(known.lowest(), seq), Math.max(known.highest(), seq)));
+        refused.merge(writer, new Refused(seq, seq, seq, seq), (known, unused) -> known.and(seq));
     }
 
     /** Whether too many writers were refused to remember them. The connection must be closed. */
@@ -61,7 +67,9 @@ public final class WriterOrder {
         if (numbers == null) {
             return 0;
         }
-        if (seq <= numbers.lowest() || lastSeq >= numbers.highest()) {
+        // Numbers rise within a pipeline. So one that does not rise is the first that the client still wants to repeat.
+        final boolean resumesAfterGap = lastSeq >= numbers.runEnd() && seq > lastSeq && seq <= numbers.latest();
+        if (seq <= numbers.lowest() || lastSeq >= numbers.highest() || resumesAfterGap) {
             refused.remove(writer);
             refused = refused.isEmpty() ? null : refused;
             return 0;
