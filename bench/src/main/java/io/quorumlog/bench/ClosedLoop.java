@@ -103,6 +103,18 @@ final class ClosedLoop implements AutoCloseable {
         return result;
     }
 
+    /** Keeps the number in flight for the given time, waits for the last replies, and returns the number of appends. */
+    long burst(final long durationNs) throws IOException {
+        final long before = latencies.getTotalCount();
+        final long startNs = System.nanoTime();
+        fill();
+        while (System.nanoTime() - startNs < durationNs) {
+            turn();
+        }
+        drain();
+        return latencies.getTotalCount() - before;
+    }
+
     /** Latencies in ns, from when an append was handed to the socket, or had to wait for it. */
     Histogram latencies() {
         return latencies;

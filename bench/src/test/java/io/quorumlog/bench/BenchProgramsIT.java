@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients, report and tail really run, if only for a moment, and leave nothing behind. */
+/** The commands catch-up, clients, paired, report and tail really run, if only for a moment, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
     @Test
@@ -49,6 +49,16 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(outcome.output().matches("(?s).*APPENDONCE .* relative to this: rate \\d.*"), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void pairedSlicesGiveARatioWithItsInterval() {
+        final Outcome outcome = run("paired --rows pipeline --pairs 2 --warm-up 0".split(" "));
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().matches("(?s).*APPEND / APPENDONCE: \\d.* to \\d.*"), outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
     }
 
     @Test
