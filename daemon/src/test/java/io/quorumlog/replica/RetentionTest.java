@@ -90,7 +90,7 @@ class RetentionTest {
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
         peers = new PeerSettings(config, log, config.newDirectory(), nobody);
         retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
-        final Levels levels = new Levels(config(0, 0, 1), log, config.newDirectory(), peers, identity, nowNs);
+        final Levels levels = new Levels(config(0, 0, 1), log, config(0, 0, 1).newDirectory(), peers, identity, nowNs);
         raft = new Raft(
                 new RaftConfig(1, Membership.of(1), HEARTBEAT_NS, 6 * HEARTBEAT_NS, 12 * HEARTBEAT_NS, identity),
                 log,
