@@ -114,7 +114,7 @@
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
     <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
-    <checked.packages>auth|state|table|writer|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/TableEntry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/cluster|bench/(Report|Compare)[A-Za-z]+|process/(SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?</checked.packages>
+    <checked.packages>auth|state|table|writer|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/TableEntry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|bench/(Report|Compare)[A-Za-z]+|process/(SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?</checked.packages>
 
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>

@@ -443,6 +443,37 @@ public final class QuorumLogClient implements AutoCloseable {
         return Replies.number(calls().leader(Requests.of("TRIM", Long.toString(index)), false));
     }
 
+    /**
+     * Adds a member as a learner, or changes the addresses of an existing member. The leader promotes a learner once it
+     * has caught up; {@link #members} shows when. The call is idempotent, and needs feature level 4.
+     *
+     * @param memberId 1 to 65535, and never the ID of a removed member.
+     * @param peerAddress the {@code host:port} for peer connections.
+     * @param clientAddress the {@code host:port} for clients.
+     * @return the index of the committed membership entry.
+     * @throws ServerErrorException if the leader refuses the change; the message gives the reason.
+     * @throws UncertainException if no reply arrived or the call was interrupted. Repeat the call.
+     * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
+     */
+    public long addMember(int memberId, String peerAddress, String clientAddress) {
+        return changeMembers("ADD", Integer.toString(memberId), peerAddress, clientAddress);
+    }
+
+    /** Removes a member for good. The result and the exceptions are those of {@link #addMember}. */
+    public long removeMember(int memberId) {
+        return changeMembers("REMOVE", Integer.toString(memberId));
+    }
+
+    /** Like {@link #addMember}, but the leader also removes the old member once the new one votes. */
+    public long replaceMember(int oldId, int newId, String peerAddress, String clientAddress) {
+        return changeMembers("REPLACE", Integer.toString(oldId), Integer.toString(newId), peerAddress, clientAddress);
+    }
+
+    private long changeMembers(String... words) {
+        // The leader may be silent while an earlier change commits, so the request must not be repeated early.
+        return Replies.number(calls().leader(Requests.of(words), false));
+    }
+
     /** Sends an arbitrary command with its words encoded as UTF-8; see {@link #command(byte[][])}. */
     public Reply command(String... words) {
         byte[][] arguments = new byte[words.length][];

@@ -1,0 +1,19 @@
+package io.quorumlog.client.cli.members;
+
+/**
+ * How far a membership change has come.
+ *
+ * @param text one line for the user.
+ */
+public record Progress(Stage stage, String text) {
+    public enum Stage {
+        NO_LEADER,
+        NOT_CONNECTED,
+        CATCHING_UP,
+        PROMOTING,
+        REMOVING,
+        DONE,
+        /** Another command has undone or overridden the change. */
+        CANCELLED
+    }
+}
