@@ -186,6 +186,22 @@ final class CertificatesIT {
         assertEquals(after.get("10.0.0.1.crt"), contents().get("10.0.0.1.crt"));
     }
 
+    @Test
+    void aNewMemberGetsACertificateFromTheExistingCa() throws Exception {
+        assertEquals(0, run("localhost").status);
+        final Map<String, String> before = contents();
+
+        final Outcome added = run("127.0.0.1");
+
+        assertEquals(0, added.status, added.said);
+        assertTrue(added.said.contains("\n  kept ca.crt,"), added.said);
+        assertEquals("CN=localhost", shakeHands(context("127.0.0.1"), "127.0.0.1", context("localhost")));
+        assertEquals("CN=127.0.0.1", shakeHands(context("localhost"), "localhost", context("127.0.0.1")));
+        final Map<String, String> after = contents();
+        after.keySet().removeAll(List.of("127.0.0.1.crt", "127.0.0.1.key"));
+        assertEquals(before, after);
+    }
+
     /** So only what is public has to travel, and no machine has to get its new files at the same moment as another. */
     @Test
     void renewedCertificatesGoWithTheOldKeysAndTheOldCa() throws Exception {
