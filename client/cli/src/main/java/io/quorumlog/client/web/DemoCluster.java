@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * them, which no client port allows. So this needs a key: other people of this machine reach the console, too.
  */
 final class DemoCluster {
-    private static final int MOST_NODES = 9;
+    private static final int MAX_ID = 99;
     private static final String KEY = "[0-9a-f]{32}";
 
     private final Path script;
@@ -41,7 +41,7 @@ final class DemoCluster {
             return null;
         }
         Path data = scripts.resolveSibling("data");
-        Map<Integer, String> addresses = addresses(data);
+        Map<Integer, String> addresses = addresses(read(data));
         boolean isAsked = servers.stream().map(DemoCluster::inDigits).anyMatch(addresses::containsValue);
         return isAsked && isRunning(data)
                 ? new DemoCluster(scripts.resolve("cluster"), data, key(data.resolve("console-key")))
@@ -62,7 +62,13 @@ final class DemoCluster {
         if (!id.equals(clusterId)) {
             Map<Integer, String> watched = new TreeMap<>();
             watch.reachedAt().forEach((member, address) -> watched.put(member, inDigits(address)));
-            if (!watched.equals(addresses(data)) || !isRunning(data)) {
+            Properties cluster = read(data);
+            Map<Integer, String> own = addresses(cluster);
+            // After add or remove, the members are some of the nodes that the script has ever started.
+            boolean isOwn = cluster.containsKey("last_id")
+                    ? !watched.isEmpty() && own.entrySet().containsAll(watched.entrySet())
+                    : watched.equals(own);
+            if (!isOwn || !isRunning(data)) {
                 return false;
             }
             clusterId = id;
@@ -89,18 +95,27 @@ final class DemoCluster {
         }
     }
 
-    /** The nodes' addresses by id, from what the script wrote down; none if it did not. */
-    private static Map<Integer, String> addresses(Path data) {
+    /** What the script has recorded about its cluster; empty if there is none. */
+    private static Properties read(Path data) {
         Properties cluster = new Properties();
-        Map<Integer, String> addresses = new TreeMap<>();
         try (var file = Files.newBufferedReader(data.resolve("cluster"))) {
             cluster.load(file);
+            return cluster;
+        } catch (IOException | IllegalArgumentException e) {
+            return new Properties();
+        }
+    }
+
+    /** The addresses of the current and the removed nodes, by ID. */
+    private static Map<Integer, String> addresses(Properties cluster) {
+        Map<Integer, String> addresses = new TreeMap<>();
+        try {
             int port = Integer.parseInt(cluster.getProperty("client_port", ""));
-            int nodes = Integer.parseInt(cluster.getProperty("nodes", ""));
-            for (int id = 1; id <= Math.min(nodes, MOST_NODES); id++) {
+            int lastId = Integer.parseInt(cluster.getProperty("last_id", cluster.getProperty("nodes", "")));
+            for (int id = 1; id <= Math.min(lastId, MAX_ID); id++) {
                 addresses.put(id, "127.0.0.1:" + (port + id - 1));
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (NumberFormatException e) {
             return Map.of(); // there is none
         }
         return addresses;
@@ -112,7 +127,7 @@ final class DemoCluster {
 
     /** Whether a node runs on the clone's data. Another clone's cluster may have the same ports. */
     private static boolean isRunning(Path data) {
-        return IntStream.rangeClosed(1, MOST_NODES)
+        return IntStream.rangeClosed(1, MAX_ID)
                 .mapToObj(id -> data.resolve("node-" + id))
                 .anyMatch(DemoCluster::isNodeOn);
     }

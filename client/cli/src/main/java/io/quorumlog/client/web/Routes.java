@@ -20,7 +20,7 @@ final class Routes {
     private static final long SEARCH_MS = 5000;
     private static final int MOST_MEMBERS = 65535;
     private static final Pattern PAYLOAD = Pattern.compile("/entries/([1-9][0-9]{0,17})/payload");
-    private static final Pattern NODE = Pattern.compile("/nodes/([1-9])/(kill|pause|resume|restart)");
+    private static final Pattern NODE = Pattern.compile("/nodes/([1-9][0-9]?)/(kill|pause|resume|restart)");
 
     private final RequestGuard guard;
     private final QuorumLogClient client;

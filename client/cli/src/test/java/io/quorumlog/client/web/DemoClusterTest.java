@@ -113,7 +113,22 @@ class DemoClusterTest {
         assertEquals(502, failed.status());
         assertEquals("{\"text\":\"cluster: node 9 is not running\"}", failed.body());
         assertEquals(405, page.post("/nodes/1/wipe", "").status());
-        assertEquals(405, page.post("/nodes/10/kill", "").status());
+        assertEquals(405, page.post("/nodes/100/kill", "").status());
+    }
+
+    @Test
+    void nodesCanBeControlledAfterMembersHaveChanged() throws IOException {
+        Files.writeString(
+                clone.resolve("data/cluster"),
+                "nodes=1\nclient_port=" + port() + "\npeer_port=5500\nlast_id=12\nmembers=1\njoining=12\n");
+        start();
+        Browser page = Browser.page(console.port()).with("X-Quorumlog-Key", key());
+        try (Browser.Stream stream = page.events()) {
+            stream.next("cluster", data -> data.startsWith("{\"demo\":true,"));
+        }
+
+        assertEquals("{}", page.post("/nodes/12/kill", "").body());
+        assertEquals(List.of("kill 12"), told());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli.cluster;
 
+import io.quorumlog.client.QuorumLogException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -46,6 +47,9 @@ public final class ClusterMain {
         } catch (CommandException e) {
             terminal.error(String.valueOf(e.getMessage()));
             return e.status();
+        } catch (QuorumLogException e) {
+            terminal.error(args.get(0) + " failed: " + e.getMessage());
+            return CommandException.FAILED;
         } catch (IOException | UncheckedIOException e) {
             terminal.error(args.get(0) + " failed: " + (e instanceof UncheckedIOException ? e.getCause() : e));
             return CommandException.FAILED;
@@ -61,6 +65,13 @@ public final class ClusterMain {
                 Topology topology = existingTopology();
                 return new RestartCommand(installation, environment, terminal)
                         .run(topology, topology.parseId(arguments.get(0)));
+            }
+            case "add" -> {
+                return new AddCommand(installation, environment, terminal).run(existingTopology());
+            }
+            case "remove" -> {
+                Topology topology = existingTopology();
+                new RemoveCommand(data, environment, terminal).run(topology, topology.parseUsedId(arguments.get(0)));
             }
             case "kill" -> {
                 return signal("KILL", arguments.get(0)).awaitExit().isEmpty() ? 0 : CommandException.FAILED;

@@ -35,7 +35,8 @@ record DaemonSettingsCheck(Installation installation, Environment environment, T
         command.addAll(installation.javaFlags());
         command.addAll(List.of("-cp", installation.daemonJar().toString()));
         command.addAll(entryPoint());
-        command.add(topology.members());
+        // The check poses as node 1, which may have been removed.
+        command.add(new Topology(topology.nodes(), topology.firstClientPort(), topology.firstPeerPort()).members());
         Subprocess check = Subprocess.run(command);
         terminal.err().print(RawText.decode(check.errors()));
         return check;

@@ -5,8 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /** The layout of {@code data/}, and its file {@code cluster}, which records the topology. */
@@ -35,27 +33,24 @@ record DataDirectory(Path path) {
         return "there is no cluster in " + path + "; create one with scripts/cluster start";
     }
 
+    /** A node leaves this mark when it learns that it is no longer a member, and does not start again. */
+    boolean isRemoved(int id) {
+        return Files.exists(node(id).resolve("REMOVED"));
+    }
+
+    /** Also leaves out the nodes that were removed with the CLI, or by a {@code remove} that was interrupted. */
     Optional<Topology> readTopology() throws IOException {
         if (!Files.isReadable(topologyFile())) {
             return Optional.empty();
         }
-        Map<String, String> values = new HashMap<>();
-        String[] lines =
-                Files.readString(topologyFile(), StandardCharsets.ISO_8859_1).split("\n", -1);
-        // A last line without a line feed is incomplete.
-        for (int i = 0; i < lines.length - 1; i++) {
-            String[] parts = lines[i].split("=", 2);
-            values.put(parts[0], parts.length == 2 ? parts[1] : "");
+        Topology topology =
+                TopologyFormat.parse(Files.readString(topologyFile(), StandardCharsets.ISO_8859_1), topologyFile());
+        for (int id : topology.ids()) {
+            if (isRemoved(id) && topology.nodes() > 1) {
+                topology = topology.afterRemoval(id);
+            }
         }
-        String nodes = values.getOrDefault("nodes", "");
-        String clientPort = values.getOrDefault("client_port", Integer.toString(Topology.DEFAULT.firstClientPort()));
-        String peerPort = values.getOrDefault("peer_port", Integer.toString(Topology.DEFAULT.firstPeerPort()));
-        if (!(nodes + " " + clientPort + " " + peerPort).matches("[1-9]( [1-9][0-9]{0,4}){2}")) {
-            throw CommandException.failure(topologyFile() + " is malformed; delete it, and start with"
-                    + " the same ports and number of nodes as before");
-        }
-        return Optional.of(
-                new Topology(Integer.parseInt(nodes), Integer.parseInt(clientPort), Integer.parseInt(peerPort)));
+        return Optional.of(topology);
     }
 
     /** Creates the directory if it does not exist. */
@@ -71,10 +66,7 @@ record DataDirectory(Path path) {
             throw CommandException.failure(path + " is not writable");
         }
         Path temporary = path.resolve("cluster.new");
-        Files.writeString(
-                temporary,
-                "nodes=" + topology.nodes() + "\nclient_port=" + topology.firstClientPort() + "\npeer_port="
-                        + topology.firstPeerPort() + "\n");
+        Files.writeString(temporary, TopologyFormat.format(topology));
         Files.move(temporary, topologyFile(), StandardCopyOption.ATOMIC_MOVE);
     }
 }

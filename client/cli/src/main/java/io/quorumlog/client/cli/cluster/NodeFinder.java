@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,12 +19,20 @@ record NodeFinder(DataDirectory data) {
     /** Returns the processes of those nodes that run, ordered by ID. */
     Map<Integer, OsProcess> find(List<Integer> ids) throws IOException, InterruptedException {
         Map<Integer, OsProcess> running = new TreeMap<>();
+        List<Integer> missing = new ArrayList<>();
         for (int id : ids) {
             Optional<OsProcess> recorded = readPidFile(id);
             if (recorded.isPresent() && isNode(recorded.get(), id)) {
                 running.put(id, recorded.get());
             } else {
-                search(id).ifPresent(process -> running.put(id, process));
+                missing.add(id);
+            }
+        }
+        for (OsProcess process : missing.isEmpty() ? List.<OsProcess>of() : candidates()) {
+            for (int id : missing) {
+                if (process.commandLineContains(data.node(id).toString()) && isNode(process, id)) {
+                    running.putIfAbsent(id, process);
+                }
             }
         }
         return running;
@@ -42,20 +51,22 @@ record NodeFinder(DataDirectory data) {
         }
     }
 
-    private Optional<OsProcess> search(int id) throws IOException, InterruptedException {
+    /** Returns the processes whose command line names the data directory. */
+    private List<OsProcess> candidates() throws IOException {
+        List<OsProcess> candidates = new ArrayList<>();
         if (!OsProcess.HAS_PROC) {
-            return Optional.empty();
+            return candidates;
         }
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path entry : entries) {
                 OsProcess process =
                         new OsProcess(Long.parseLong(entry.getFileName().toString()));
-                if (process.commandLineContains(data.node(id).toString()) && isNode(process, id)) {
-                    return Optional.of(process);
+                if (process.commandLineContains(data.path().toString())) {
+                    candidates.add(process);
                 }
             }
         }
-        return Optional.empty();
+        return candidates;
     }
 
     /** The lock file identifies a node whose directory was moved or linked after it started. */

@@ -75,9 +75,9 @@ final class NodeLauncher {
         StringBuilder script = new StringBuilder("unset QUORUMLOG_USER QUORUMLOG_PASSWORD QUORUMLOG_TLS\n");
         Environment.JVM_OPTIONS.forEach(name -> script.append("unset " + Environment.HIDDEN_PREFIX + name + "\n"));
         variables.forEach((name, value) -> script.append("export " + name + "=" + ShellSyntax.quote(value) + "\n"));
-        return script + "(exec nohup sh " + quote(installation.nodeScript()) + " --node-id " + id + " --cluster "
-                + topology.members() + " --data-dir " + quote(data.node(id)) + ") </dev/null >>" + quote(data.log(id))
-                + " 2>&1 &\necho $!\n";
+        return script + "(exec nohup sh " + quote(installation.nodeScript()) + " --node-id " + id + " "
+                + topology.clusterFlags(id) + " --data-dir " + quote(data.node(id)) + ") </dev/null >>"
+                + quote(data.log(id)) + " 2>&1 &\necho $!\n";
     }
 
     private static String quote(Path path) {

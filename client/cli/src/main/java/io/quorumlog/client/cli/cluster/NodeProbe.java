@@ -35,8 +35,8 @@ final class NodeProbe implements AutoCloseable {
 
     static NodeProbe of(int id, Topology topology, DataDirectory data, Environment environment) {
         SavedSettings saved = new SavedSettings(data);
-        boolean usesTls = saved.readOrEmpty(id).text("QUORUMLOG_TLS_CLIENTS").matches("both|only");
-        return new NodeProbe(topology.clientPort(id), usesTls, Credentials.of(environment, saved, topology));
+        return new NodeProbe(
+                topology.clientPort(id), saved.acceptsTlsClients(id), Credentials.of(environment, saved, topology));
     }
 
     /** Only a leader that has committed an entry of its own term answers LAST. */

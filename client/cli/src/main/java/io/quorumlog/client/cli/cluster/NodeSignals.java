@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Signals a set of nodes and waits for them to exit. Their processes are found once, since their files may vanish. */
 final class NodeSignals {
@@ -41,13 +40,13 @@ final class NodeSignals {
         return new NodeSignals(data, ids, running);
     }
 
-    /** Stops every node of the cluster, even if the file that records its size was deleted. */
+    /** Stops every node of the cluster, even if it was removed or the file that lists the nodes was deleted. */
     static void stopAll(DataDirectory data) throws IOException, InterruptedException {
-        List<Integer> left = of(data, data.readTopology().map(Topology::ids).orElse(Topology.allPossibleIds()))
-                .terminate();
+        int lastId = data.readTopology().map(Topology::lastId).orElse(Topology.MAX_ID);
+        List<Integer> left = of(data, Topology.idsUpTo(lastId)).terminate();
         if (!left.isEmpty()) {
             throw CommandException.failure("still running after " + STOP_TIMEOUT_S + " s: node "
-                    + left.stream().map(String::valueOf).collect(Collectors.joining(" "))
+                    + Topology.join(left, " ")
                     + "; force it to stop with scripts/cluster kill ID");
         }
     }
@@ -56,9 +55,16 @@ final class NodeSignals {
         return !running.isEmpty();
     }
 
+    boolean isAnyPaused() {
+        return running.values().stream().anyMatch(OsProcess::isPaused);
+    }
+
     void send(String signal) throws IOException, InterruptedException {
         for (OsProcess process : running.values()) {
-            process.signal(signal);
+            // The number of a process that has exited may be reused.
+            if (process.isRunning()) {
+                process.signal(signal);
+            }
         }
     }
 
@@ -67,6 +73,14 @@ final class NodeSignals {
         send("TERM");
         send("CONT"); // A paused process does not handle TERM.
         return awaitExit();
+    }
+
+    void terminateOrFail() throws IOException, InterruptedException {
+        List<Integer> left = terminate();
+        if (!left.isEmpty()) {
+            throw CommandException.failure("node " + left.get(0) + " is still running after " + STOP_TIMEOUT_S
+                    + " s; force it to stop with scripts/cluster kill " + left.get(0));
+        }
     }
 
     /** Returns the IDs of the nodes that did not exit in time, and deletes the pid files of the others. */

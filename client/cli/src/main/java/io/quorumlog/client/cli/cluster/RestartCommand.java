@@ -11,10 +11,7 @@ record RestartCommand(Installation installation, Environment environment, Termin
         NodeSignals node = NodeSignals.of(data, List.of(id));
         // If the settings are damaged, fail while the node still runs.
         new SavedSettings(data).read(id);
-        if (!node.terminate().isEmpty()) {
-            throw CommandException.failure("node " + id + " is still running after " + NodeSignals.STOP_TIMEOUT_S
-                    + " s; force it to stop with scripts/cluster kill " + id);
-        }
+        node.terminateOrFail();
         OsProcess process = new NodeLauncher(installation, topology, environment, terminal).launch(id, true);
         new DaemonSettingsCheck(installation, environment, terminal).warn(topology);
         try (StartupWatch watch = new StartupWatch(Map.of(id, process), topology, data, environment, terminal)) {

@@ -41,6 +41,10 @@ record SavedSettings(DataDirectory data) {
         }
     }
 
+    boolean acceptsTlsClients(int id) {
+        return readOrEmpty(id).text("QUORUMLOG_TLS_CLIENTS").matches("both|only");
+    }
+
     void write(int id, Map<String, String> settings) {
         StringBuilder text = new StringBuilder("# What node " + id
                 + " was given at its last start; scripts/cluster restart " + id + " gives it again.\nlast_names='");

@@ -2,15 +2,10 @@ package io.quorumlog.client.cli.cluster;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** {@code start}: starts the nodes that do not run, and waits for a leader. */
 record StartCommand(Installation installation, Environment environment, Terminal terminal) {
@@ -42,32 +37,15 @@ record StartCommand(Installation installation, Environment environment, Terminal
     private void check(StartPlan plan) throws IOException, InterruptedException {
         Topology topology = plan.topology();
         new DaemonSettingsCheck(installation, environment, terminal).validate(topology);
-        String taken = plan.stoppedIds().stream()
-                .flatMap(id -> Stream.of(topology.clientPort(id), topology.peerPort(id)))
-                .filter(port -> !isFree(port))
-                .map(String::valueOf)
-                .collect(Collectors.joining(" "));
-        if (!taken.isEmpty()) {
-            throw CommandException.failure("already in use by another process: port " + taken + " of " + Topology.HOST);
-        }
+        Ports.checkFree(topology, plan.stoppedIds());
         plan.stoppedIds().forEach(new SavedSettings(installation.data())::read);
     }
 
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException taken) {
-            return false;
-        }
-    }
-
-    private void printSummary(StartPlan plan, int leader) {
-        Topology topology = plan.topology();
-        List<String> addresses = topology.ids().stream()
-                .map(id -> Topology.HOST + ":" + topology.clientPort(id))
-                .toList();
+    private void printSummary(StartPlan plan, int leader) throws IOException {
+        // A node that was removed while it was down may have learned of it just now.
+        Topology topology = installation.data().readTopology().orElse(plan.topology());
+        List<String> addresses =
+                topology.ids().stream().map(topology::clientAddress).toList();
         // The client needs no flag for the default ports.
         String client = topology.firstClientPort() == Topology.DEFAULT.firstClientPort()
                 ? "scripts/client"

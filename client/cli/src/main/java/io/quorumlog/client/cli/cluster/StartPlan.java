@@ -21,12 +21,20 @@ record StartPlan(Topology topology, Map<Integer, OsProcess> running) {
         int clientPort = port(environment, "CLIENT_PORT", last.firstClientPort());
         int peerPort = port(environment, "PEER_PORT", last.firstPeerPort());
         String ports = "CLIENT_PORT=" + clientPort + " PEER_PORT=" + peerPort;
+        boolean hasOtherPorts = clientPort != last.firstClientPort() || peerPort != last.firstPeerPort();
         if (Math.abs(clientPort - peerPort) < nodes) {
             throw CommandException.usage(ports + ": must be " + nodes + " or more apart");
         }
-        Topology topology = new Topology(nodes, clientPort, peerPort);
+        if (hasOtherPorts && (last.isChanged() || last.joiningId() != 0)) {
+            throw CommandException.failure(
+                    ports + ": after add or remove, the log records the ports, so they must stay "
+                            + last.firstClientPort() + " and " + last.firstPeerPort()
+                            + "; to start over, run scripts/cluster wipe");
+        }
+        Topology topology =
+                existing.isPresent() ? last.withPorts(clientPort, peerPort) : new Topology(nodes, clientPort, peerPort);
         Map<Integer, OsProcess> running = new NodeFinder(data).find(topology.ids());
-        if (!running.isEmpty() && (clientPort != last.firstClientPort() || peerPort != last.firstPeerPort())) {
+        if (!running.isEmpty() && hasOtherPorts) {
             throw CommandException.failure(ports + ": the running nodes use " + last.firstClientPort() + " and "
                     + last.firstPeerPort() + "; stop them with scripts/cluster stop");
         }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /** Waits until started nodes are ready, and reports those that exit instead. */
 final class StartupWatch implements AutoCloseable {
@@ -47,7 +48,7 @@ final class StartupWatch implements AutoCloseable {
     OptionalInt awaitLeader() throws InterruptedException {
         OptionalInt leader = OptionalInt.empty();
         while (!isPast(deadlineNs)) {
-            if (reportExited()) {
+            if (reportExited(node -> !data.isRemoved(node.id()))) {
                 return OptionalInt.empty();
             }
             if (leader.isEmpty()) {
@@ -59,7 +60,9 @@ final class StartupWatch implements AutoCloseable {
             if (leader.isEmpty()) {
                 failIfAllRefuse();
             } else if (nodes.stream()
-                    .allMatch(node -> node.process().isPaused() || node.probe().responds())) {
+                    .allMatch(node -> node.process().isPaused()
+                            || data.isRemoved(node.id())
+                            || node.probe().responds())) {
                 return leader;
             }
             Thread.sleep(POLL_MS);
@@ -73,11 +76,20 @@ final class StartupWatch implements AutoCloseable {
 
     /** Waits until the only watched node responds, and briefly until it knows a leader. Returns false if it exits. */
     boolean awaitRejoin() throws InterruptedException {
+        return awaitNode(FOLLOW_TIMEOUT);
+    }
+
+    /** Waits until the only watched node responds. Returns false if it exits. */
+    boolean awaitResponse() throws InterruptedException {
+        return awaitNode(Duration.ZERO);
+    }
+
+    private boolean awaitNode(Duration followTimeout) throws InterruptedException {
         Node node = nodes.get(0);
         boolean hasResponded = false;
         long endNs = deadlineNs;
         while (!isPast(endNs)) {
-            if (reportExited()) {
+            if (reportExited(any -> true)) {
                 return false;
             }
             Map<String, String> status = node.probe().status();
@@ -91,7 +103,7 @@ final class StartupWatch implements AutoCloseable {
                     return true;
                 }
                 hasResponded = true;
-                endNs = Deadlines.earlier(endNs, Deadlines.after(FOLLOW_TIMEOUT));
+                endNs = Deadlines.earlier(endNs, Deadlines.after(followTimeout));
             }
             Thread.sleep(POLL_MS);
         }
@@ -117,9 +129,10 @@ final class StartupWatch implements AutoCloseable {
         }
     }
 
-    private boolean reportExited() {
-        List<Node> exited =
-                nodes.stream().filter(node -> !node.process().isRunning()).toList();
+    private boolean reportExited(Predicate<Node> isUnexpected) {
+        List<Node> exited = nodes.stream()
+                .filter(node -> !node.process().isRunning() && isUnexpected.test(node))
+                .toList();
         exited.forEach(node -> terminal.warnRaw("node " + node.id() + " has exited: " + lastLogLine(node.id())));
         return !exited.isEmpty();
     }

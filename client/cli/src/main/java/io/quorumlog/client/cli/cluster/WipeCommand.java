@@ -39,7 +39,7 @@ record WipeCommand(DataDirectory data, Terminal terminal) {
 
     private List<String> externalLocations() throws IOException, InterruptedException {
         List<Path> candidates = new ArrayList<>(List.of(data.path()));
-        Topology.allPossibleIds().forEach(id -> candidates.add(data.node(id)));
+        possibleIds().forEach(id -> candidates.add(data.node(id)));
         List<String> locations = new ArrayList<>();
         for (Path path : candidates) {
             if (isLinkOrMountPoint(path)) {
@@ -51,11 +51,17 @@ record WipeCommand(DataDirectory data, Terminal terminal) {
         return locations;
     }
 
-    private List<Path> clusterFiles() {
+    private List<Path> clusterFiles() throws IOException {
         List<Path> paths = new ArrayList<>(List.of(data.topologyFile()));
-        Topology.allPossibleIds().forEach(id -> paths.add(data.settingsFile(id)));
-        Topology.allPossibleIds().forEach(id -> paths.add(data.node(id)));
+        List<Integer> ids = possibleIds();
+        ids.forEach(id -> paths.add(data.settingsFile(id)));
+        ids.forEach(id -> paths.add(data.node(id)));
         return paths;
+    }
+
+    private List<Integer> possibleIds() throws IOException {
+        return Topology.idsUpTo(Math.max(
+                Topology.MAX_NODES, data.readTopology().map(Topology::lastId).orElse(0)));
     }
 
     private static void delete(Path path) throws IOException, InterruptedException {

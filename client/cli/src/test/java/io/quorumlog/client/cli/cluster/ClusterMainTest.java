@@ -150,6 +150,77 @@ final class ClusterMainTest {
         assertTrue(Files.exists(photo));
     }
 
+    @Test
+    void commandsUseTheCurrentMembers() throws Exception {
+        recordMembers("last_id=12\nmembers=2 3 11\n");
+        Files.createFile(Files.createDirectories(data.resolve("node-3")).resolve("REMOVED"));
+
+        String down = " down pid=- role=- term=- commit_index=- leader=-\n";
+        assertEquals(new Outcome(0, "2" + down + "11" + down, ""), run("status"));
+        assertEquals(failure("node 11 is not running"), run("kill", "11"));
+        assertEquals(usageError("ID=3: that node was removed; the nodes are 2, 11"), run("restart", "3"));
+        assertEquals(usageError("ID=13: must be one of 2, 11"), run("remove", "13"));
+        assertEquals(new Outcome(0, "Node 1 was already removed. The members are 2, 11.\n", ""), run("remove", "1"));
+    }
+
+    @Test
+    void portsAreFixedOnceMembersHaveChanged() throws Exception {
+        recordMembers("last_id=3\nmembers=2 3\n");
+        environment.put("CLIENT_PORT", "7100");
+
+        assertEquals(
+                failure("CLIENT_PORT=7100 PEER_PORT=8000: after add or remove, the log records the ports, so they must"
+                        + " stay 7000 and 8000; to start over, run scripts/cluster wipe"),
+                run("start"));
+    }
+
+    @Test
+    void aStoppedClusterIsNotChanged() throws Exception {
+        recordTwoNodes();
+        String before = Files.readString(data.resolve("cluster"));
+
+        Outcome refused = failure("no node is running; start the cluster with scripts/cluster start");
+        assertEquals(refused, run("add"));
+        assertEquals(refused, run("remove", "2"));
+        assertEquals(before, Files.readString(data.resolve("cluster")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            9 | 9  | 8000  | the cluster already has 9 nodes, which is the maximum
+            1 | 99 | 8000  | all IDs up to 99 have been used
+            2 | 2  | 7002  | node 3 would need port 7002, which belongs to another node
+            1 | 9  | 65527 | node 10 would need port 65536, which is out of range
+            """)
+    void addNeedsAnIdAndPorts(int nodes, int lastId, int peerPort, String message) throws Exception {
+        new DataDirectory(data).writeTopology(new Topology(Topology.idsUpTo(nodes), 0, lastId, true, 7000, peerPort));
+
+        Outcome outcome = run("add");
+
+        assertEquals(1, outcome.status());
+        assertTrue(outcome.err().startsWith("cluster: " + message), outcome.err());
+    }
+
+    @Test
+    void wipeDeletesAddedAndRemovedNodesBehindALink() throws Exception {
+        Path disk = Files.createDirectory(root.resolve("disk"));
+        Files.createSymbolicLink(data, disk);
+        recordMembers("last_id=11\nmembers=11\n");
+        for (int id = 10; id <= 12; id++) {
+            Files.createDirectory(disk.resolve("node-" + id));
+        }
+
+        assertEquals(new Outcome(0, "", ""), run("wipe", "--yes"));
+
+        assertFalse(Files.exists(disk.resolve("node-10")) || Files.exists(disk.resolve("node-11")));
+        assertTrue(Files.exists(disk.resolve("node-12")), "the cluster never had this node");
+    }
+
+    private void recordMembers(String lines) throws IOException {
+        recordTwoNodes();
+        Files.writeString(data.resolve("cluster"), lines, StandardOpenOption.APPEND);
+    }
+
     private void recordTwoNodes() throws IOException {
         new DataDirectory(data).writeTopology(new Topology(2, 7000, 8000));
     }
