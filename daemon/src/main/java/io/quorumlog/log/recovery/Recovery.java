@@ -81,6 +81,7 @@ public final class Recovery {
     private final StoredRecord stored;
     private final RecordReplay replay;
     private final TornTail tornTail;
+    private final LogOwner owner;
     private final NodeIdentity identity;
     /** Position of an incomplete atomic batch that an earlier pass has found at the end of the log. */
     private long tornBatch = RecordStream.NONE;
@@ -109,7 +110,7 @@ public final class Recovery {
             together++;
         }
         numbers = Arrays.copyOf(foundNumbers, together);
-        final LogOwner owner = new LogOwner(files, identity);
+        owner = new LogOwner(files, identity);
         stored = new StoredRecord(files);
         replay = new RecordReplay(files, owner, stored, observer, isVerification);
         tornTail = new TornTail(files, numbers, new EvidenceSearch(files, owner, stored), replay);
@@ -219,18 +220,18 @@ public final class Recovery {
     }
 
     /**
-     * Whether the log itself shows that the entries before its first file are trimmed. If its tail was lost, the trim
-     * entry may have been in that tail.
+     * Whether the log itself shows that the entries before its first file are below an index up to which it was trimmed.
+     * If its tail was lost, the trim entry may have been in that tail.
      */
-    private boolean isPrefixTrimmed() {
+    private boolean isPrefixBelow(final long index) {
         final LogState state = replay.state();
-        return replay.isPriorStateKnown()
-                && (isCut || state.hasLostEntries() || state.trimmedBefore().value() > state.baseIndex());
+        return replay.isPriorStateKnown() && (isCut || state.hasLostEntries() || index > state.baseIndex());
     }
 
-    /** Like {@link #isPrefixTrimmed()}, for a damaged log, where the trim entry may come after the damage. */
+    /** Whether the entries before a damaged log's first file are trimmed. The trim entry may come after the damage. */
     private boolean isPrefixTrimmed(final long damage) {
-        if (!replay.isPriorStateKnown() || isPrefixTrimmed()) {
+        if (!replay.isPriorStateKnown()
+                || isPrefixBelow(replay.state().trimmedBefore().value())) {
             return replay.isPriorStateKnown();
         }
         for (final int number : numbers) {
@@ -260,8 +261,13 @@ public final class Recovery {
 
     private RecoveredLog run() {
         try {
-            return read();
+            final RecoveredLog recovered = read();
+            checkFounders();
+            return recovered;
         } catch (final DamagedLogException e) {
+            if (filesRead == ALL) {
+                checkFounders(); // Another cluster's log must not be repaired.
+            }
             final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
             if (replay.isInBatch()) {
                 throw new DamagedLogException(
@@ -300,7 +306,8 @@ public final class Recovery {
         if (replay.isInBatch()) {
             return withoutTornBatch();
         }
-        if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixTrimmed()) {
+        // Trimmed entries are needed too if the table's checkpoint starts among them.
+        if (state.baseIndex() > 0 && !isVerification && !isReset && !isPrefixBelow(state.releasedBefore())) {
             throw replay.missingPrefix(numbers[0], 0, state.baseIndex());
         }
         final int trimmed = isVerification ? 0 : state.dropTrimmed();
@@ -459,6 +466,13 @@ public final class Recovery {
             return fileHeader.format() > FileHeaderRecord.NEWEST_FORMAT
                     || fileHeader.file() != numbers[next]
                     || fileHeader.prevPosition() <= replay.lastPosition();
+        }
+    }
+
+    /** A verification reads only the oldest files, which may precede the first membership change. */
+    private void checkFounders() {
+        if (!isVerification) {
+            owner.checkFounders(replay.state().membership());
         }
     }
 }
