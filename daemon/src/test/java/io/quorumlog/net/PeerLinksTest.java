@@ -1,5 +1,7 @@
 package io.quorumlog.net;
 
+import io.quorumlog.raft.Membership;
+import io.quorumlog.codec.record.MembersEntry;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -620,6 +622,18 @@ class PeerLinksTest {
         });
 
         assertTrue(log.contains("member 2 opened the connection, but the member with the lower ID must open it"), log);
+    }
+
+    @Test
+    void memberWithTheHighestIdLearnsThatItWasRemovedWhileItWasDown() throws IOException {
+        final TestNode first = closed(new TestNode(1, TestNode.nobody(2)));
+        final MembersEntry alone = new MembersEntry(0, List.of(first.asPeer().member()), List.of(2));
+        first.call(() -> {
+            first.replica.directory.onCommitted(Membership.of(alone, 7));
+            return true;
+        });
+
+        closed(new TestNode(2, first.asPeer())).awaitEvents("removed by 1");
     }
 
     @Test

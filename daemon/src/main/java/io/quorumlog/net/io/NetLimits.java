@@ -199,6 +199,8 @@ public final class NetLimits {
     public static final long SHORTEST_REDIAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long the member with the higher ID leaves it to the other one to connect, where both may. */
     public static final long SECOND_DIALER_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Pause between the attempts of the member with the higher ID while it knows of no membership change. */
+    public static final long PROBE_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
     /** Initial backoff after a failed attempt. It doubles with each further failure. */
     public static final long FIRST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Maximum backoff, kept short so that a peer is reconnected soon after it returns. */

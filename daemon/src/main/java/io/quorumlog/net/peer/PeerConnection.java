@@ -415,7 +415,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         }
     }
 
-    private void onHandshake(final Handshake handshake) {
+    private void onHandshake(final Handshake handshake) throws IOException {
 
         theirId = handshake.from();
         theirIncarnation = handshake.incarnation();
@@ -424,6 +424,9 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             sendKeepAlive(nowNs);
             becomeUp();
             return;
+        }
+        if (links.peerHandshake().isProbe(handshake)) {
+            throw new IOException("the members have not changed"); // Not worth logging.
         }
         sendHandshake(links.peerHandshake().isDuplicateProcess(theirId, handshake.incarnation()));
         try {

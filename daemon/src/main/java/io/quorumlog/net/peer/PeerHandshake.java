@@ -1,5 +1,6 @@
 package io.quorumlog.net.peer;
 
+import java.util.Arrays;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerDirectory;
@@ -97,8 +98,7 @@ final class PeerHandshake {
                     + Handshake.PROTOCOL_VERSION;
         }
         final PeerDirectory directory = replica.directory();
-        final boolean isDynamic =
-                directory.isDynamic() || theirs.isJoining() || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+        final boolean isDynamic = isDynamic(theirs);
         final String foreign =
                 clusterRefusal(theirs.from(), theirs.clusterIdHigh(), theirs.clusterIdLow(), theirs.isBlank());
         final String stranger =
@@ -114,6 +114,9 @@ final class PeerHandshake {
         }
         if (dialed == null && !isDynamic && nodeId < theirs.from()) {
             return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
+        }
+        if (dialed != null && !isDynamic && nodeId > theirs.from()) {
+            return "the members have not changed, so the member with the lower ID opens the connection";
         }
         if (foreign != null || stranger != null) {
             return foreign != null ? foreign : stranger;
@@ -210,6 +213,18 @@ final class PeerHandshake {
     /** Whether this member knows its cluster ID. Once known, the ID never changes. */
     boolean isClusterKnown() {
         return (replica.clusterIdHigh() | replica.clusterIdLow()) != 0;
+    }
+
+    private boolean isDynamic(final Handshake theirs) {
+        return replica.directory().isDynamic() || theirs.isJoining() || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+    }
+
+    /** Whether an incoming connection only checks for a membership change, and there is none. */
+    boolean isProbe(final Handshake theirs) {
+        return theirs.from() > nodeId
+                && theirs.supports() >= Level.MEMBERSHIP
+                && !isDynamic(theirs)
+                && Arrays.equals(membersOf(theirs), replica.directory().allIds());
     }
 
     /** Whether the handshake says that this node was removed, and comes from a member that can know. */

@@ -50,7 +50,7 @@ public final class PeerLink {
 
     private final OversizedEntryLogger sizes;
     private final SettingsMismatchLogger settings;
-    /** Attempts try these in turn. Empty if this member does not dial. */
+    /** Attempts try these in turn. Empty if no address is known. */
     private List<Target> targets = List.of();
     /** The target of the current or last attempt; null before the first. */
     private Target target;
@@ -77,7 +77,7 @@ public final class PeerLink {
     PeerLink(final PeerLinks links, final int id, final NetSettings own, final long nowNs) {
         this.links = links;
         this.id = id;
-        nextAttemptNs = isFirstDialer() ? nowNs : nowNs + NetLimits.SECOND_DIALER_DELAY_NS;
+        nextAttemptNs = nowNs + dialDelayNs();
         attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
         this.sizes = new OversizedEntryLogger(id, own.maxEntryBytes());
         this.settings = new SettingsMismatchLogger(id, own);
@@ -87,13 +87,9 @@ public final class PeerLink {
         return id;
     }
 
-    /**
-     * Adopts the peer's addresses. The member with the lower ID dials. Once members change, the other one dials too,
-     * because either of them may not know the other yet.
-     */
+    /** Adopts the peer's addresses. */
     void follow(final PeerDirectory directory, final Function<String, HostResolver> lookups) {
-        final List<String> addresses =
-                isFirstDialer() || directory.isDynamic() ? directory.peerAddresses(id) : List.of();
+        final List<String> addresses = directory.peerAddresses(id);
         if (addresses.equals(targets.stream().map(Target::address).toList())) {
             return;
         }
@@ -117,6 +113,19 @@ public final class PeerLink {
     /** Whether this member has the lower ID. If both sides dial, its connection is the one that stays. */
     boolean isFirstDialer() {
         return links.memberId() < id;
+    }
+
+    /**
+     * While members are fixed, only the lower ID connects. The higher one still dials now and then, and logs nothing,
+     * because nobody else would tell it that it was removed while it was down.
+     */
+    private boolean isProbing() {
+        return !isFirstDialer() && !links.replica().directory().isDynamic();
+    }
+
+    /** Once members change, both sides dial, because either may not know the other yet. The lower ID goes first. */
+    private long dialDelayNs() {
+        return isFirstDialer() ? 0 : isProbing() ? NetLimits.PROBE_PAUSE_NS : NetLimits.SECOND_DIALER_DELAY_NS;
     }
 
     /** Whether the connection being dialed uses TLS. */
@@ -221,6 +230,10 @@ public final class PeerLink {
 
     void onAttemptFailed(final String reason, final long nowNs) {
         attempt = null;
+        if (isProbing()) {
+            nextAttemptNs = nowNs + dialDelayNs();
+            return;
+        }
         scheduleAttempt(nowNs);
         final boolean due = failures.permits(nowNs);
         if (due || !reason.equals(loggedFailure) && reasons.permits(nowNs)) {
@@ -308,7 +321,7 @@ public final class PeerLink {
         attemptBeganNs = nowNs;
         scheduleAttempt(nowNs);
         if (!isFirstDialer()) {
-            nextAttemptNs = nowNs + NetLimits.SECOND_DIALER_DELAY_NS;
+            nextAttemptNs = nowNs + dialDelayNs();
         }
         links.onLinkDown(id);
         if (changes.permits(nowNs)) {

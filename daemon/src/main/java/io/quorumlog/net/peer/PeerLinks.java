@@ -330,7 +330,7 @@ public final class PeerLinks implements PeerTransport {
             logRefusal(
                     address,
                     "refused: its certificate is for " + CertificateNames.describe(transport.certificate())
-                            + ", which is not the host of any other member");
+                            + ", which is not the host of any other member; a new member needs ADD first");
             return;
         }
         beginPeerHandshake(socket, transport);
