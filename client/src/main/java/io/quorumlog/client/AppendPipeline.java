@@ -189,6 +189,10 @@ final class AppendPipeline implements Runnable {
         takeFound();
         expire(nowNs);
         tendLinks(nowNs);
+        String stopped = finder.survivor().reason();
+        if (stopped != null) {
+            failWaiting(() -> new HistoryChangedException(stopped));
+        }
         if (writer != null && writer.isReplaced()) {
             failWaiting(() -> new WriterReplacedException(writer.name()));
         }

@@ -33,7 +33,11 @@ final class CallResults {
         } else if (call.writerId != 0 && (call.mayBeStored || e instanceof UncertainException)) {
             anyUncertain = true;
             Attempt attempt = new Attempt(writer.name(), call.writerId, call.number, call.count());
-            reject(call, new UncertainException(e.getMessage(), attempt, null));
+            UncertainException uncertain = new UncertainException(e.getMessage(), attempt, null);
+            if (e instanceof HistoryChangedException) {
+                uncertain.initCause(e);
+            }
+            reject(call, uncertain);
         } else {
             reject(call, e);
         }

@@ -1,5 +1,6 @@
 package io.quorumlog.client;
 
+import io.quorumlog.client.KnownMembers.Rank;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
@@ -11,6 +12,7 @@ import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,11 +21,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -31,8 +30,8 @@ import java.util.stream.Collectors;
  * thread.
  *
  * <p>The finder knows the addresses that it was given. It also learns the members' addresses from each node that it
- * connects to, and so finds the other members when the given addresses are gone. {@link MeantCluster} says whether a
- * node belongs to the cluster.
+ * connects to and from {@link MemberRefresh}, and so finds the members when the given addresses are gone.
+ * {@link MeantCluster} and {@link SurvivorCheck} say whether a node belongs to the cluster.
  *
  * <p>A node that accepts connections may still be cut off, or dead: the kernel accepts connections for a stopped
  * process. So a node counts as the leader only when it has just said so itself, in its STATUS. At first a node has less
@@ -46,7 +45,6 @@ final class LeaderFinder {
     /** Time for a node to connect and answer. Doubled after each round in which no node did, for slow networks. */
     static final long FIRST_ATTEMPT_NS = TimeUnit.MILLISECONDS.toNanos(800);
 
-    private static final Pattern CLIENT_ADDRESS = Pattern.compile("(?:^|,)client=([^,]+)");
     private static final long LONGEST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long SUSPECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -55,7 +53,9 @@ final class LeaderFinder {
     private final List<ServerAddress> servers;
     private final Access access;
     private final MeantCluster cluster;
-    private List<ServerAddress> members = List.of(); // as named by the node that was connected to last
+    private final SurvivorCheck survivor = new SurvivorCheck();
+    private final KnownMembers members;
+    private boolean hasConnected;
     private final Map<ServerAddress, Long> suspectUntilNs = new HashMap<>();
     private final Map<ServerAddress, String> refusals =
             new LinkedHashMap<>(); // what suspects said who refuse this client
@@ -68,6 +68,7 @@ final class LeaderFinder {
         this.servers = List.copyOf(servers);
         this.access = access;
         this.cluster = new MeantCluster(servers);
+        this.members = new KnownMembers(this.servers);
     }
 
     /** The node believed to lead, or null. */
@@ -91,7 +92,9 @@ final class LeaderFinder {
 
     /** A node failed. For a second it is asked only if there is no other, and is not believed to lead. */
     synchronized void suspect(ServerAddress address, String trouble) {
-        suspectUntilNs.put(address, System.nanoTime() + SUSPECT_NS);
+        long nowNs = System.nanoTime();
+        suspectUntilNs.values().removeIf(untilNs -> untilNs - nowNs <= 0);
+        suspectUntilNs.put(address, nowNs + SUSPECT_NS);
         refusals.remove(address);
         note(address, trouble);
         if (address.equals(leader)) {
@@ -158,22 +161,52 @@ final class LeaderFinder {
                 .collect(Collectors.joining(", "));
     }
 
+    /** The nodes to try for a request that a learner serves as well as a voter. */
+    List<ServerAddress> candidates() {
+        return candidates(false);
+    }
+
     /**
-     * The nodes to try, best first: the leader, the given addresses, the other members; those that did not answer
-     * lately only if there are no others.
+     * The nodes to try, best first: the leader, then by {@link Rank}, and within a rank the given addresses before the
+     * other members; those that did not answer lately only if there are no others.
      */
-    synchronized List<ServerAddress> candidates() {
-        Set<ServerAddress> all = new LinkedHashSet<>();
-        if (leader != null) {
-            all.add(leader);
-        }
+    synchronized List<ServerAddress> candidates(boolean prefersVoters) {
+        Set<ServerAddress> known = new LinkedHashSet<>();
         for (int i = 0; i < servers.size(); i++) {
-            all.add(servers.get((first + i) % servers.size()));
+            known.add(servers.get((first + i) % servers.size()));
         }
-        all.addAll(members);
+        known.addAll(members.addresses());
+        List<ServerAddress> all = new ArrayList<>(known);
+        all.sort(Comparator.comparing(address -> {
+            Rank rank = members.rank(address);
+            return rank == Rank.LEARNER && !prefersVoters ? Rank.VOTER : rank;
+        }));
+        if (leader != null) {
+            all.remove(leader);
+            all.add(0, leader);
+        }
         List<ServerAddress> trusted = new ArrayList<>(all);
         trusted.removeIf(this::isSuspect);
-        return trusted.isEmpty() ? new ArrayList<>(all) : trusted;
+        return trusted.isEmpty() ? all : trusted;
+    }
+
+    synchronized boolean isVoter(ServerAddress address) {
+        return members.isVoter(address);
+    }
+
+    /** Whether this node is no voter, and a voter seems to be reachable. */
+    synchronized boolean hasBetterThan(ServerAddress address) {
+        return !members.isVoter(address)
+                && !address.equals(leader)
+                && candidates().stream().anyMatch(other -> members.rank(other) == Rank.VOTER && !isSuspect(other));
+    }
+
+    synchronized boolean knowsMembers() {
+        return !members.addresses().isEmpty();
+    }
+
+    synchronized boolean hasConnected() {
+        return hasConnected;
     }
 
     /**
@@ -181,42 +214,63 @@ final class LeaderFinder {
      *
      * @throws IOException if it does not by the deadline, or belongs to another cluster; its message fits behind the
      *     address.
+     * @throws HistoryChangedException if the cluster was re-created from a survivor.
      */
     NodeConnection connect(ServerAddress address, long deadlineNs) throws IOException {
-        NodeConnection connection = NodeConnection.open(address, access, deadlineNs);
+        survivor.check();
+        NodeConnection connection = null;
         try {
-            connection.greet(deadlineNs);
-            String clusterId = connection.clusterId();
-            if (!cluster.includes(address, clusterId)) {
-                throw new IOException(
-                        "belongs to another cluster, with id " + clusterId + " instead of " + cluster.id());
-            }
-            learnMembers(connection.status());
+            connection = NodeConnection.open(address, access, deadlineNs);
+            greet(connection, deadlineNs);
             return connection;
         } catch (IOException | RuntimeException e) {
-            connection.close();
+            if (connection != null) {
+                connection.close();
+            }
+            onUnreachable(address);
             throw e;
         }
+    }
+
+    /** Asks for STATUS and learns from it. Throws as {@link #connect} does. */
+    void greet(NodeConnection connection, long deadlineNs) throws IOException {
+        connection.greet(deadlineNs);
+        accept(connection.address(), connection.status());
+    }
+
+    private synchronized void accept(ServerAddress address, Map<String, String> status) throws IOException {
+        String clusterId = status.get("cluster_id");
+        if (survivor.isSuccessor(status)) {
+            cluster.switchTo(clusterId);
+        }
+        if (!cluster.includes(address, clusterId, !members.hasLeftSeeds())) {
+            throw new IOException("belongs to another cluster, with id " + clusterId + " instead of " + cluster.id());
+        }
+        survivor.onAccepted(status);
+        members.learn(address, status);
+        hasConnected = true;
+    }
+
+    private synchronized void onUnreachable(ServerAddress address) {
+        members.onUnreachable(address);
+    }
+
+    SurvivorCheck survivor() {
+        return survivor;
+    }
+
+    /**
+     * Whether a connection may serve this client's reads, and be used again. A node that had no data when it was
+     * connected to may join any cluster.
+     */
+    boolean isOfThisCluster(NodeConnection connection) {
+        String id = survivor.id();
+        return id.isEmpty() || connection.clusterId() == null || id.equals(connection.clusterId());
     }
 
     /** Whether a new cluster has taken the place of the one that this client was made for. */
     boolean isClusterReplaced() {
         return cluster.isReplaced();
-    }
-
-    private synchronized void learnMembers(Map<String, String> status) {
-        List<ServerAddress> named = status.entrySet().stream()
-                .filter(line -> line.getKey().startsWith("member_"))
-                .map(line -> believed(clientAddress(line.getValue())))
-                .filter(Objects::nonNull)
-                .toList();
-        members = named.isEmpty() ? members : named;
-    }
-
-    /** The client's address in {@code peer=…,client=host:port,…}; null if there is none. */
-    private static String clientAddress(String member) {
-        Matcher matcher = CLIENT_ADDRESS.matcher(member);
-        return matcher.find() ? matcher.group(1) : null;
     }
 
     /**
@@ -288,7 +342,8 @@ final class LeaderFinder {
         named = other;
     }
 
-    private static ServerAddress believed(String address) {
+    /** The address that a node has named; null if it is empty or invalid. */
+    static ServerAddress believed(String address) {
         if (address == null || address.isEmpty()) {
             return null;
         }

@@ -1,9 +1,11 @@
 package io.quorumlog.client;
 
+import io.quorumlog.client.internal.ClusterIds;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -53,6 +56,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private static final long LONGEST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LeaderFinder finder;
+    private final MemberRefresh refresh;
+    private final AtomicBoolean isReleased = new AtomicBoolean();
     private final long timeoutNs;
     private final Deque<Entry> fetched = new ArrayDeque<>();
     private volatile NodeConnection connection; // or null
@@ -78,21 +83,23 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     private long waitedNs; // in this attempt
     private long silentNs; // in those before it, all of which failed
 
-    LogTail(LeaderFinder finder, long timeoutNs, long from) {
+    LogTail(LeaderFinder finder, MemberRefresh refresh, long timeoutNs, long from) {
         this.finder = finder;
+        this.refresh = refresh;
         this.timeoutNs = timeoutNs;
         this.position = Math.max(0, from);
         this.seeksFirst = position == 0;
+        refresh.retain();
     }
 
-    LogTail(LeaderFinder finder, long timeoutNs, Instant from) {
-        this(finder, timeoutNs, 0);
+    LogTail(LeaderFinder finder, MemberRefresh refresh, long timeoutNs, Instant from) {
+        this(finder, refresh, timeoutNs, 0);
         since = Requests.since(from);
         seeksFirst = false;
     }
 
-    LogTail(LeaderFinder finder, long timeoutNs, Position after) {
-        this(finder, timeoutNs, after.index() == 0 ? 0 : after.index() + 1);
+    LogTail(LeaderFinder finder, MemberRefresh refresh, long timeoutNs, Position after) {
+        this(finder, refresh, timeoutNs, after.index() == 0 ? 0 : after.index() + 1);
         clusterId = after.clusterId();
         hasCheckpoint = after.index() > 0;
         lastTerm = hasCheckpoint ? after.term() : 0;
@@ -133,7 +140,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      *     is interrupted (its interrupt status remains set), or the tail is closed. Unless the tail is closed, the next
      *     call resumes at the same position.
      * @throws HistoryChangedException if the cluster was restored from a backup or replaced, and its log does not
-     *     continue what this tail has read.
+     *     continue what this tail has read; or if it was re-created from a survivor.
      * @throws TrimmedException if the entry at {@link #position} has been trimmed. To skip the gap, open a new tail at
      *     {@link TrimmedException#first}.
      * @throws ServerErrorException if a node rejects the read; the next call retries.
@@ -191,6 +198,9 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     @Override
     public void close() {
         closed = true;
+        if (!isReleased.getAndSet(true)) {
+            refresh.release();
+        }
         CompletableFuture<NodeConnection> searching = search;
         if (searching != null) {
             Search.giveUp(searching);
@@ -226,6 +236,10 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      * the rest.
      */
     private void fetch(long deadlineNs) {
+        finder.survivor().check();
+        if (connection != null && !asked && finder.hasBetterThan(connection.address())) {
+            dropConnection();
+        }
         long beganNs = System.nanoTime();
         answerByNs += beganNs - leftNs; // The node is not to blame for the time that the caller took.
         try {
@@ -420,6 +434,7 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             throw new IOException("closed");
         } catch (ExecutionException e) {
             search = null;
+            finder.survivor().check();
             if (e.getCause() instanceof AccessException refusal) {
                 throw new AccessException(refusal.getMessage());
             }
@@ -439,10 +454,15 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
      * what the last one did.
      */
     private NodeConnection toAnyNode(long eachNs) throws IOException {
-        IOException last = null;
-        for (ServerAddress address : finder.candidates()) {
+        IOException last = new IOException("no node is left to try");
+        NodeRound nodes = new NodeRound(finder, true);
+        for (ServerAddress address = nodes.next(); address != null; address = nodes.next()) {
             try {
-                return finder.connect(address, System.nanoTime() + eachNs);
+                NodeConnection found = finder.connect(address, System.nanoTime() + eachNs);
+                if (!nodes.postpones(address)) {
+                    return found;
+                }
+                found.close();
             } catch (IOException e) {
                 finder.suspect(address, e);
                 last = e;
@@ -456,11 +476,24 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
     /**
      * Throws if a new cluster has taken the place of the one that was read. The tail would miss all its entries before
      * this position.
+     *
+     * @throws IOException if another node must serve the tail.
      */
-    private void checkPlace() {
+    private void checkPlace() throws IOException {
         String id = connection.clusterId();
+        if (!finder.isOfThisCluster(connection) || "".equals(id) && !clusterId.isEmpty()) {
+            throw new IOException("has no data of this cluster");
+        }
         if (id == null || id.isEmpty()) {
             return;
+        }
+        if (ClusterIds.areRelated(clusterId, id)) {
+            if (StatusText.number(connection.status(), "term") < lastTerm) {
+                throw SurvivorCheck.oldMember();
+            }
+            dropConnection();
+            throw new HistoryChangedException(SurvivorCheck.explain(clusterId, id)
+                    + "; check what the log holds, and restart this program from a new position");
         }
         if (!clusterId.isEmpty() && !clusterId.equals(id) && position > 1) {
             String last = connection.status().getOrDefault("last_index", "");
@@ -468,8 +501,8 @@ public final class LogTail implements AutoCloseable, Iterable<Entry> {
             throw new HistoryChangedException("the cluster was re-created, and its log ends at entry " + last
                     + ": the tail's next entry, " + position + ", belongs to the old cluster " + clusterId);
         }
-
         clusterId = id;
+        finder.survivor().onRead();
     }
 
     private void dropConnection() {

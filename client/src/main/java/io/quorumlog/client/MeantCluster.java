@@ -27,18 +27,23 @@ final class MeantCluster {
         this.given = new HashSet<>(given);
     }
 
+    boolean includes(ServerAddress address, String clusterId) {
+        return includes(address, clusterId, true);
+    }
+
     /**
      * Whether the node at an address belongs to the cluster. The first id that a given address names decides. Another
      * id replaces it only when all given addresses name that one.
      *
      * @param clusterId the id that the node names. It is null or empty if the node names none, as older nodes do and
      *     those without data. Such a node is taken for one of the cluster.
+     * @param givenDecide false once the cluster has moved away from the given addresses.
      */
-    synchronized boolean includes(ServerAddress address, String clusterId) {
+    synchronized boolean includes(ServerAddress address, String clusterId, boolean givenDecide) {
         if (clusterId == null || clusterId.isEmpty()) {
             return true;
         }
-        if (!given.contains(address)) {
+        if (!givenDecide || !given.contains(address)) {
             return id.isEmpty() || id.equals(clusterId);
         }
         named.put(address, clusterId);
@@ -58,6 +63,12 @@ final class MeantCluster {
             isReplaced = true;
         }
         return id.equals(clusterId);
+    }
+
+    /** This cluster is meant from now on, and the client has not used the previous one. */
+    synchronized void switchTo(String clusterId) {
+        id = clusterId;
+        named.clear();
     }
 
     /** Its id; empty while none was named. */

@@ -25,6 +25,7 @@ final class NodeCalls implements AutoCloseable {
 
     /** A command that only the leader carries out. */
     Reply leader(byte[] frame, boolean repeatable) {
+        finder.survivor().check();
         CallTime time = callTime.begin(0);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
         do {
@@ -53,7 +54,16 @@ final class NodeCalls implements AutoCloseable {
 
     private NodeConnection pooledLeader(boolean repeatable) {
         ServerAddress leader = finder.leader();
-        return repeatable && leader != null ? pool.take(leader) : null;
+        return repeatable && leader != null ? pooled(leader) : null;
+    }
+
+    private NodeConnection pooled(ServerAddress address) {
+        NodeConnection connection = pool.take(address);
+        if (connection != null && !finder.isOfThisCluster(connection)) {
+            connection.close();
+            return null;
+        }
+        return connection;
     }
 
     /** A command that any node carries out, or for which any node names the one that does. */
@@ -69,20 +79,22 @@ final class NodeCalls implements AutoCloseable {
         return any(frame, TimeUnit.MILLISECONDS.toNanos(blockMs), true);
     }
 
-    private Reply any(byte[] frame, long blockNs, boolean takesPart) {
+    private Reply any(byte[] frame, long blockNs, boolean isRead) {
+        finder.survivor().check();
         CallTime time = callTime.begin(blockNs);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
         do {
-            for (ServerAddress address : finder.candidates()) {
+            NodeRound nodes = new NodeRound(finder, isRead);
+            for (ServerAddress address = nodes.next(); address != null; address = nodes.next()) {
                 if (!rounds.timeIsLeft()) {
                     break;
                 }
                 NodeConnection connection = connectionTo(address, rounds);
-                if (connection == null) {
+                if (connection == null || isRead && !beginRead(connection, nodes)) {
                     continue;
                 }
                 Reply reply = exchange(connection, frame, rounds.attemptNs() + blockNs, time, rounds);
-                if (reply == null && takesPart) {
+                if (reply == null && isRead) {
                     reply = part(connection);
                 }
                 if (reply == null) {
@@ -100,13 +112,28 @@ final class NodeCalls implements AutoCloseable {
         throw new UnavailableException("no node answered" + finder.because());
     }
 
+    /** False if another node should serve the read; the connection is then given up. */
+    private boolean beginRead(NodeConnection connection, NodeRound nodes) {
+        if (!finder.isOfThisCluster(connection)) {
+            finder.suspect(connection.address(), "has no data of this cluster");
+            connection.close();
+            return false;
+        }
+        if (nodes.postpones(connection.address())) {
+            pool.giveBack(connection);
+            return false;
+        }
+        finder.survivor().onRead();
+        return true;
+    }
+
     private static Reply part(NodeConnection connection) {
         List<Reply> elements = connection.takeElements();
         return elements.isEmpty() ? null : new Reply.Array(elements);
     }
 
     private NodeConnection connectionTo(ServerAddress address, LeaderFinder.Rounds rounds) {
-        NodeConnection pooled = pool.take(address);
+        NodeConnection pooled = pooled(address);
         if (pooled != null) {
             return pooled;
         }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -28,6 +29,9 @@ import javax.net.ssl.SSLContext;
  * <p>The client discovers the leader and follows it through failovers. It appends each entry exactly once: it numbers
  * its appends and repeats them after a failover, and the cluster discards duplicates. Each call has one timeout. If the
  * nodes deny the client access, a call fails immediately with an {@link AccessException}.
+ *
+ * <p>The client also follows membership changes, even while it is idle. If the cluster is re-created from a survivor,
+ * every call fails with a {@link HistoryChangedException}.
  *
  * <p>Exactly-once appends need feature level 3. Below that level, and with {@link Builder#plain}, the client never
  * repeats an append whose outcome is unknown, and throws an {@link UncertainException} instead.
@@ -59,11 +63,12 @@ public final class QuorumLogClient implements AutoCloseable {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     private final LeaderFinder finder;
+    private final MemberRefresh refresh;
     private final NodeCalls calls;
     private final AppendPipeline pipeline;
     private final Appends appends;
     private final CallTime callTime;
-    private volatile boolean closed;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     private QuorumLogClient(Builder builder, Access access) {
         this.callTime = CallTime.of(builder.timeout, builder.timeoutIsOfIdleness);
@@ -76,10 +81,12 @@ public final class QuorumLogClient implements AutoCloseable {
             throw new UncheckedIOException("can't open a selector", e);
         }
         this.appends = new Appends(pipeline, calls, builder.writerName == null ? null : writer);
+        this.refresh = new MemberRefresh(finder, MemberRefresh.UNUSED);
+        refresh.retain();
     }
 
     /**
-     * Creates a client with the {@link Builder}'s defaults. The client connects on first use.
+     * Creates a client with the {@link Builder}'s defaults. The client connects on first use, or after 30 seconds.
      *
      * @param servers the nodes to contact first; see {@link Builder#servers}.
      * @throws IllegalArgumentException if the list is invalid; the message gives the reason.
@@ -519,7 +526,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * tail remains usable after the client is closed.
      */
     public LogTail tail(long from) {
-        return new LogTail(finder, callTime.timeoutNs(), from);
+        return new LogTail(finder, refresh, callTime.timeoutNs(), from);
     }
 
     /**
@@ -536,7 +543,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * needs nodes of version 0.3 or later. After its first entry, the tail resumes by index.
      */
     public LogTail tail(Instant from) {
-        return new LogTail(finder, callTime.timeoutNs(), from);
+        return new LogTail(finder, refresh, callTime.timeoutNs(), from);
     }
 
     /** Like {@link #tail(long, TailListener)}, but starts as {@link #tail(Instant)} does. */
@@ -562,7 +569,7 @@ public final class QuorumLogClient implements AutoCloseable {
      * entry, and throws a {@link HistoryChangedException} if it does not.
      */
     public LogTail tailAfter(Position position) {
-        return new LogTail(finder, callTime.timeoutNs(), position);
+        return new LogTail(finder, refresh, callTime.timeoutNs(), position);
     }
 
     /** Like {@link #tail(long, TailListener)}, but resumes and verifies as {@link #tailAfter(Position)} does. */
@@ -581,9 +588,16 @@ public final class QuorumLogClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
+        if (!closed.getAndSet(true)) {
+            refresh.release();
+        }
         pipeline.close();
         calls.close();
+    }
+
+    /** For tests. */
+    LeaderFinder finder() {
+        return finder;
     }
 
     private NodeCalls calls() {
@@ -592,7 +606,7 @@ public final class QuorumLogClient implements AutoCloseable {
     }
 
     private void checkOpen() {
-        if (closed) {
+        if (closed.get()) {
             throw new UnavailableException("the client is closed");
         }
         appends.checkMayBlock();
@@ -758,7 +772,7 @@ public final class QuorumLogClient implements AutoCloseable {
         }
 
         /**
-         * Creates a client, which connects on first use.
+         * Creates a client, which connects on first use, or after 30 seconds to learn the members.
          *
          * @throws IllegalArgumentException if a TLS file can't be used; the message gives the file and the reason.
          * @throws UncheckedIOException if the process has run out of file descriptors.

@@ -42,6 +42,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile String leaderAddress = "";
     private volatile String clusterId = ""; // empty: it names none, as older nodes do
     private volatile List<String> members = List.of();
+    private volatile List<String> statusLines = List.of();
     private volatile int id = 1;
     private volatile boolean silent;
     private volatile int mostEntries = Integer.MAX_VALUE;
@@ -131,6 +132,17 @@ public final class FakeNode implements AutoCloseable {
     public FakeNode withMembers(String... addresses) {
         members = List.of(addresses);
         return this;
+    }
+
+    /** Ends STATUS with these lines from now on. For a client they override earlier lines with the same key. */
+    public FakeNode withStatus(String... lines) {
+        statusLines = List.of(lines);
+        return this;
+    }
+
+    /** This node's line in the members of STATUS, with further fields such as {@code ,role=learner}. */
+    public String memberLine(String fields) {
+        return "member_" + id + ":peer=127.0.0.1:" + id + ",client=" + address() + ",connected=yes" + fields;
     }
 
     /** From now on, a READ returns no more than so many entries, whatever it asks for. */
@@ -416,6 +428,7 @@ public final class FakeNode implements AutoCloseable {
                 status.append(
                         "member_" + (i + 1) + ":peer=127.0.0.1:1,client=" + members.get(i) + ",connected=yes\r\n");
             }
+            statusLines.forEach(line -> status.append(line).append("\r\n"));
             return status.toString();
         }
 

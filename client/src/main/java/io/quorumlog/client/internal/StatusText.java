@@ -18,4 +18,13 @@ public final class StatusText {
         }
         return values;
     }
+
+    /** A key's value as a number; 0 if it is missing or is no number. */
+    public static long number(Map<String, String> values, String key) {
+        try {
+            return Long.parseLong(values.getOrDefault(key, "0"));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
 }

@@ -1,0 +1,136 @@
+package io.quorumlog.client;
+
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.StatusText;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The newest member list that a node has reported, and what follows from it for each address. It keeps only the current
+ * members' addresses and the seeds, which are the addresses that the client was given. Guarded by its finder's lock.
+ */
+final class KnownMembers {
+    private static final Pattern MEMBER = Pattern.compile("member_([0-9]{1,5})");
+    private static final Pattern CLIENT_ADDRESS = Pattern.compile("(?:^|,)client=([^,]+)");
+    private static final int MOST_MEMBERS = 64;
+
+    /** How promising an address is, best first. */
+    enum Rank {
+        /** A voter, or not known to be anything else. */
+        VOTER,
+        LEARNER,
+        /** The last attempt to connect failed. */
+        UNREACHABLE,
+        /** A seed whose node is not a member any more. */
+        REMOVED
+    }
+
+    private final List<ServerAddress> seeds;
+    private final Map<ServerAddress, Integer> ids = new HashMap<>(); // A seed may be another name for a member.
+    private final Set<ServerAddress> unreachable = new HashSet<>();
+    private Map<Integer, ServerAddress> members = Map.of();
+    private Set<Integer> learners = Set.of();
+    private String clusterId = "";
+    private long index; // of the membership entry; 0 if members have never changed
+
+    KnownMembers(List<ServerAddress> seeds) {
+        this.seeds = seeds;
+    }
+
+    /** The members' advertised addresses. */
+    List<ServerAddress> addresses() {
+        return List.copyOf(members.values());
+    }
+
+    /** The node at this address has answered with this STATUS. */
+    void learn(ServerAddress address, Map<String, String> status) {
+        int nodeId = (int) StatusText.number(status, "node_id");
+        String named = status.getOrDefault("cluster_id", "");
+        if (!named.isEmpty() && !named.equals(clusterId)) {
+            clusterId = named;
+            index = 0;
+        }
+        // An uncommitted entry may be replaced, so a node that has committed past it is right even with a lower index.
+        long reported = StatusText.number(status, "membership_index");
+        if (Math.max(reported, StatusText.number(status, "commit_index")) >= index && takeList(status, nodeId)) {
+            index = reported;
+        }
+        if (nodeId != 0) {
+            ids.put(address, nodeId);
+        }
+        unreachable.remove(address);
+        ids.keySet().removeIf(this::isForgotten);
+        unreachable.removeIf(this::isForgotten);
+    }
+
+    private boolean takeList(Map<String, String> status, int nodeId) {
+        Map<Integer, ServerAddress> listed = new LinkedHashMap<>();
+        Set<Integer> listedLearners = new HashSet<>();
+        status.forEach((key, line) -> {
+            Matcher member = MEMBER.matcher(key);
+            Matcher client = CLIENT_ADDRESS.matcher(line);
+            ServerAddress address = member.matches() && client.find() ? LeaderFinder.believed(client.group(1)) : null;
+            if (address != null && listed.size() < MOST_MEMBERS) {
+                int id = Integer.parseInt(member.group(1));
+                listed.put(id, address);
+                if ((line + ",").contains(",role=learner,")) {
+                    listedLearners.add(id);
+                }
+            }
+        });
+        // A node that is about to join lists its contacts as learners. They are better than no list at all.
+        boolean hasVoters = listedLearners.size() < listed.size();
+        if (listed.isEmpty() || !hasVoters && !members.isEmpty()) {
+            return false;
+        }
+        members = listed;
+        learners = hasVoters ? listedLearners : Set.of(nodeId);
+        listed.forEach((id, address) -> ids.put(address, id));
+        return true;
+    }
+
+    void onUnreachable(ServerAddress address) {
+        if (!isForgotten(address)) {
+            unreachable.add(address);
+        }
+    }
+
+    Rank rank(ServerAddress address) {
+        if (isRemoved(address)) {
+            return Rank.REMOVED;
+        }
+        // While members have never changed, the seeds stay first: they may be the only addresses that work.
+        if ((index > 0 || !learners.isEmpty()) && unreachable.contains(address)) {
+            return Rank.UNREACHABLE;
+        }
+        return isVoter(address) ? Rank.VOTER : Rank.LEARNER;
+    }
+
+    /** False only if the node there is known to be a learner, or no member. */
+    boolean isVoter(ServerAddress address) {
+        Integer id = ids.get(address);
+        return id == null || !isRemoved(address) && !learners.contains(id);
+    }
+
+    /** Whether the cluster has moved away from the seeds, so that another cluster may have got their addresses. */
+    boolean hasLeftSeeds() {
+        return index > 0
+                && seeds.stream().anyMatch(this::isRemoved)
+                && seeds.stream().allMatch(seed -> isRemoved(seed) || !ids.containsKey(seed));
+    }
+
+    private boolean isRemoved(ServerAddress address) {
+        Integer id = ids.get(address);
+        return id != null && !members.isEmpty() && !members.containsKey(id);
+    }
+
+    private boolean isForgotten(ServerAddress address) {
+        return !seeds.contains(address) && !members.containsValue(address);
+    }
+}
