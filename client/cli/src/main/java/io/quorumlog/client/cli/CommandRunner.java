@@ -29,8 +29,9 @@ final class CommandRunner {
             .distinct()
             .toList();
 
+    static final int MAX_MEMBER_ID = 65535;
+
     private static final int NOT_A_NUMBER = -1;
-    private static final int MAX_MEMBER_ID = 65535;
     private static final int MOST_REPEATS = 5;
 
     private static final String SKIP_TRIMMED = "--skip-trimmed";
@@ -85,6 +86,7 @@ final class CommandRunner {
             case "read" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
             case "tail" -> List.of(Start.SINCE, Start.LAST, "--state", SKIP_TRIMMED, "--raw", "--json");
             case "status", "members" -> List.of("--json");
+            case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };
     }
@@ -196,6 +198,8 @@ final class CommandRunner {
                 withoutEntry(() -> client.transfer((int) id));
                 printer.line("OK");
             }
+            case "add", "remove", "replace" ->
+                new MembershipCommand(client, printer, errors).run(command(words), texts(words.subList(1, count)));
             case "trim" -> {
                 checkCount(words, count == 2);
                 long index = checkedNumber("index", words.get(1));

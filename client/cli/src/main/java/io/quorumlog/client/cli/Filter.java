@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
@@ -135,8 +136,10 @@ final class Filter {
         } catch (QuorumLogException | CommandRunner.CommandFailure e) {
             printer.flush();
             // A named writer stops here, because a later line would make the next run skip this one.
-            ended = runner.isNamedWriter();
-            String reason = ended && e instanceof UncertainException
+            // After a change of history, later lines would only repeat the error.
+            boolean isFinal = e instanceof HistoryChangedException || e.getCause() instanceof HistoryChangedException;
+            ended = runner.isNamedWriter() || isFinal;
+            String reason = ended && !isFinal && e instanceof UncertainException
                     ? e.getMessage() + "; run the same command again to resume"
                     : CommandRunner.inWords(e);
             errors.line("line " + step.lineNumber + ": " + reason);

@@ -26,6 +26,12 @@ final class HelpText {
             status [--json]          print a node's status
             leader                   print the leader's ID and client address
             members [--json]         list the members: ID, peer address, client address, role
+            add ID PEER CLIENT [--no-wait]
+                                     add member ID with these host:port addresses, and wait
+                                     until it votes; start it with join=true
+            remove ID                remove member ID for good; also undoes add and replace
+            replace OLD NEW PEER CLIENT [--no-wait]
+                                     add member NEW, and remove member OLD once NEW votes
             writers                  list the writers: ID, name, last number, last index
             transfer ID              transfer leadership to member ID
             trim INDEX               delete all entries below INDEX on all members and print

@@ -31,6 +31,10 @@ final class ReplyPrinter {
         return other == null ? this : new ReplyPrinter(out, forPerson, other);
     }
 
+    boolean isForPerson() {
+        return forPerson;
+    }
+
     boolean isJson() {
         return format == Format.JSON;
     }

@@ -37,7 +37,7 @@ final class TailCommand {
     /** @param stop asked while it runs: whether it shall end with what is committed now. */
     void run(Start start, BooleanSupplier stop) {
         if (state != null) {
-            state.checkCluster(client.status().getOrDefault("cluster_id", ""));
+            state.checkStart(client.status().getOrDefault("cluster_id", ""));
             TornLine.cutOff();
         }
         long next = tail(start, stop);

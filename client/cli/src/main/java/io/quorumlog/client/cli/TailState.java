@@ -3,6 +3,7 @@ package io.quorumlog.client.cli;
 import io.quorumlog.client.LogTail;
 import io.quorumlog.client.Position;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.internal.ClusterIds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -55,6 +56,13 @@ final class TailState {
     /** What to do about a log with a different history. */
     String advice() {
         return ", and delete " + file;
+    }
+
+    /** Like {@link #checkCluster}, but leaves a survivor's cluster to the tail, which can tell it from an old member. */
+    void checkStart(String id) {
+        if (!ClusterIds.areRelated(clusterId, id)) {
+            checkCluster(id);
+        }
     }
 
     /** @throws CommandRunner.CommandFailure if the file tells of another cluster's log. */

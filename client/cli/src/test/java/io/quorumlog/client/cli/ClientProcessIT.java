@@ -178,6 +178,25 @@ class ClientProcessIT {
         assertEquals("1\ta\n", end(shell).out());
     }
 
+    @Test
+    void signalLeavesAMembershipChangeRunningAndSaysSo() throws Exception {
+        node.withStatus("membership_index:7", node.memberLine(""), "member_2:peer=a:1,connected=no,role=learner");
+        node.script((words, session) -> {
+            if (words.get(0).equals("ADD")) {
+                session.reply(":7\r\n");
+            }
+            return words.get(0).equals("ADD");
+        });
+        Process shell = start("client add 2 a:1 a:2; echo ended");
+        await().atMost(BOUND_S, TimeUnit.SECONDS)
+                .until(() -> Files.readString(directory.resolve("err")).contains("not connected yet"));
+
+        shell.children().forEach(ProcessHandle::destroy); // TERM, because a background process may ignore INT
+
+        String errors = end(shell).err();
+        assertTrue(errors.contains("client: stopped: the change continues in the cluster"), errors);
+    }
+
     private static void signal(String name, Process process) throws Exception {
         assertEquals(
                 0,

@@ -185,7 +185,8 @@ public final class MembershipChange {
         long trimmed = Math.max(0, members.number("first_index") - 1);
         long percent = 100 * Math.max(0, match - trimmed) / Math.max(1, commit - trimmed);
         return new Progress(
-                Stage.CATCHING_UP, member + " is catching up: entry " + match + " of " + commit + " (" + percent + "%)");
+                Stage.CATCHING_UP,
+                member + " is catching up: entry " + match + " of " + commit + " (" + percent + "%)");
     }
 
     private static Progress promoting(String member) {
