@@ -260,7 +260,7 @@ final class LeaderFinder {
     }
 
     /**
-     * Whether a connection may serve this client's reads, and be used again. A node that had no data when it was
+     * Whether a connection may serve this client's reads and appends, and be used again. A node that had no data when it was
      * connected to may join any cluster.
      */
     boolean isOfThisCluster(NodeConnection connection) {
@@ -323,6 +323,11 @@ final class LeaderFinder {
             return null;
         }
         rounds.answered();
+        if ("leader".equals(connection.status().get("role")) && !isOfThisCluster(connection)) {
+            connection.close(); // A leader names its cluster only after its first commit.
+            answered(address, "has not committed an entry yet");
+            return null;
+        }
         if ("leader".equals(connection.status().get("role"))) {
             leaderIs(address);
             answered(address, null);

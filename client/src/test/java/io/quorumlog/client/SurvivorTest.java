@@ -97,6 +97,20 @@ class SurvivorTest extends WriterFixture {
     }
 
     @Test
+    void plainWriterWaitsUntilTheLeaderNamesItsCluster() {
+        QuorumLogClient writer = build(builder().plain());
+        writer.last();
+        a.withStatus("cluster_id:");
+        CompletableFuture<Long> append = writer.appendAsync(bytes("new"));
+        await().atMost(PATIENCE).until(() -> writer.finder().troubles().contains("has not committed"));
+
+        recreate();
+
+        assertExplains(failure(HistoryChangedException.class, append));
+        assertEquals(List.of(), a.log());
+    }
+
+    @Test
     void appendInFlightStaysUncertain() {
         QuorumLogClient writer = client();
         CompletableFuture<Long> append = loseLeaderAt("x", true, () -> writer.appendAsync(bytes("x")));
