@@ -6,7 +6,6 @@ import io.quorumlog.net.Flusher;
 import io.quorumlog.net.ListeningPorts;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsSettings;
-import io.quorumlog.node.config.HostPort;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.monitor.NodeMetrics;
@@ -25,6 +24,7 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -56,7 +56,8 @@ final class NodeAssembly {
             final EventLoop events,
             final FlushThread flushThread,
             final TraceFile trace,
-            final Runnable onDiskFull)
+            final Runnable onDiskFull,
+            final IntConsumer onRemoved)
             throws IOException {
         final SecureRandom random = new SecureRandom();
         final SplittableRandom timeouts = new SplittableRandom(random.nextLong());
@@ -70,6 +71,7 @@ final class NodeAssembly {
                         flushThread,
                         opened.disk(),
                         onDiskFull,
+                        onRemoved,
                         new PeersFile(config.dataDir()),
                         users,
                         new MetricsWriter(metrics::text, events::wakeUp),
@@ -121,8 +123,7 @@ final class NodeAssembly {
     private NetSettings netSettings(final InetAddress bindAddress) {
         return new NetSettings(
                 config.nodeId(),
-                config.cluster().membership(),
-                this::peer,
+                config.membership(),
                 bindAddress,
                 config.isBindExplicit() && !bindAddress.isAnyLocalAddress(),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
@@ -132,15 +133,10 @@ final class NodeAssembly {
                 tls);
     }
 
-    private NetSettings.Peer peer(final int id) {
-        final HostPort address = config.cluster().member(id).peer();
-        return new NetSettings.Peer(id, address.host(), address.port());
-    }
-
     private ReplicaConfig replicaConfig(final SecureRandom random) {
         return new ReplicaConfig(
                 config.nodeId(),
-                config.cluster().membership(),
+                config.membership(),
                 config.cluster(),
                 TimeUnit.MILLISECONDS.toNanos(config.heartbeatMs()),
                 TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs()),
