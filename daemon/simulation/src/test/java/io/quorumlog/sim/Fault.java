@@ -99,7 +99,7 @@ enum Fault {
 /** ADD, REMOVE or REPLACE. */
 MEMBERSHIP_CHANGE,
 WRONG_ADDRESS,
-/** Another fault follows a membership entry before it can be committed. */
+/** A fault is timed to hit a membership change, or a change to hit a readmission. */
 DISRUPTED_CHANGE,
 
 // Clients.

@@ -218,7 +218,7 @@ return simulation.invariants().memberships().thatMayCount().allMatch(each -> eac
 
     /** A leader has written a membership entry, and nobody has heard of it yet. */
 void onChange(final SimNode leader) {
-if (simulation.isHealed() || !random.percent(plan.membership.disruptedPercent()) || !simulation.happens(Fault.DISRUPTED_CHANGE)) {
+if (!disrupts()) {
 return;
 }
 final long lengthNs = random.between(plan.electionTimeoutNs / 4, 3 * plan.electionTimeoutNs);
@@ -226,13 +226,41 @@ switch (random.below(5)) {
 case 0 -> simulation.network().isolate(leader.id(), lengthNs);
 case 1 -> simulation.network().cutSomething();
 case 2 -> leader.crashAfterEffects(random.below(plan.nodes));
-case 3 -> simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(lengthNs / 2));
+case 3 -> delayFlushes(lengthNs / 2);
 default -> simulation.queue().after(random.waitNs(plan.mostDelayNs), () -> {
 if (!simulation.isHealed()) {
 wipe();
 }
 });
 }
+}
+
+/** A new leader may have a change to finish. Its first entry is slow to commit. */
+void onElected() {
+if (!simulation.invariants().memberships().committed().isFinal() && disrupts()) {
+delayFlushes(plan.electionTimeoutNs / 2);
+}
+}
+
+/** A blank voter has connected to the leader. Before it is readmitted, there is an election or a change. */
+void onBlankVoter(final SimNode leader) {
+if (!disrupts()) {
+return;
+}
+if (random.percent(50)) {
+pause(leader, 3 * plan.electionTimeoutNs);
+} else {
+delayFlushes(plan.electionTimeoutNs / 4);
+simulation.queue().after(1, simulation.anyOperator(random)::removeAnyMember);
+}
+}
+
+private boolean disrupts() {
+return plan.membership.changes() && !simulation.isHealed() && random.percent(plan.membership.disruptedPercent()) && simulation.happens(Fault.DISRUPTED_CHANGE);
+}
+
+private void delayFlushes(final long delayNs) {
+simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(delayNs));
 }
 
 /** A member is down: it comes back after a while; at once if it was asked to stop before everything was healed. */

@@ -151,6 +151,7 @@ simulation.invariants().onMembership(member, membershipIndex, announced == null 
     void onRole(final RoleKind newRole, final long term) {
         if (newRole == RoleKind.LEADER) {
             simulation.reached(Outcome.LEADER_ELECTED);
+simulation.faults().onElected();
         } else if (role == RoleKind.LEADER) {
             simulation.reached(Outcome.LEADER_DEPOSED);
         } else if (role == RoleKind.CANDIDATE) {

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * @param nodes their IDs are 1 to this
  * @param founders in ascending order; all other nodes are spares
  * @param requestsPerTimeout how often each operator acts within an election timeout; 0 if members never change
- * @param disruptedPercent of the membership entries, after which a fault follows at once
+ * @param disruptedPercent of the critical moments, at which {@link Fault#DISRUPTED_CHANGE} happens
  * @param misaddressed the spare that is added with a wrong address, or 0. Two of them could not reach each other
  */
 record MembershipPlan(
@@ -39,7 +39,7 @@ record MembershipPlan(
                 ids.length,
                 Arrays.stream(ids, 0, founders).sorted().boxed().toList(),
                 (int) random.between(1, 6),
-                random.percent(70) ? (int) random.between(10, 60) : 0,
+                random.percent(80) ? (int) random.between(10, 80) : 0,
                 random.percent(30) ? ids[founders] : 0);
     }
 

@@ -7,11 +7,11 @@ import io.quorumlog.replica.FakeAddresses;
 final class SimAdmission {
     private SimAdmission() {}
 
-    /** Whether a node dials another one, at an address where that one listens. */
+    /** Whether a node dials or probes another one, at an address where that one listens. */
     static boolean dials(final SimNode node, final SimNode other) {
         final PeerDirectory directory = node.directory();
         return directory.isPeer(other.id())
-                && (node.id() < other.id() || directory.isDynamic())
+                
                 && directory.peerAddresses(other.id()).contains(new FakeAddresses().peerAddress(other.id()));
     }
 

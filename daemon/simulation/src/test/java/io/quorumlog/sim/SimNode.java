@@ -537,6 +537,8 @@ commission();
     void resume() {
         if (isUp() && paused) {
             trace("resumes", 0, null);
+// A leader that is being removed may abort an overdue transfer and start the next one in the same turn.
+isTransferring &= !simulation.plan().membership.changes();
             paused = false;
             wake();
         }
@@ -619,6 +621,9 @@ simulation.network().lookForPeers(id);
             consent.onGreeting(other, settings);
 simulation.invariants().onHandshake(id, other, settings.blank() && simulation.node(other).wipes() == theirWipes);
             replica.onPeerGreeting(other, settings);
+if (settings.blank() && role() == RoleKind.LEADER && directory().members().isVoter(other)) {
+simulation.faults().onBlankVoter(this);
+}
         });
         onConnection(other, true);
     }

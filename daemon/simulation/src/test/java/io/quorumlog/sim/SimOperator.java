@@ -60,7 +60,14 @@ prepareMachines(change);
         }
     }
 
-    boolean isAnswered() {
+    /** Abandons its current request for a REMOVE. */
+void removeAnyMember() {
+if (!simulation.isHealed() && simulation.leader() != null) {
+send(new Change(anyOf(simulation.members()), 0, null), anyLeader());
+}
+}
+
+boolean isAnswered() {
         return caller.isIdle();
     }
 

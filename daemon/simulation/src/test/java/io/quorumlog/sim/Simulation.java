@@ -468,6 +468,10 @@ return removed != null ? removed : invariants.difference();
         return nodes[id - 1];
     }
 
+SimOperator anyOperator(final SimRandom random) {
+return operators.get(random.below(OPERATORS));
+}
+
 /** The voters and learners of the newest committed membership. */
 List<Integer> members() {
 return invariants.memberships().committed().members();

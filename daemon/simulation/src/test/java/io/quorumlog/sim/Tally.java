@@ -58,7 +58,8 @@ final class Tally {
             }
         }
         for (final Outcome outcome : Outcome.values()) {
-            if (outcomes[outcome.ordinal()] == 0) {
+            // That one is tolerated, not sought.
+if (outcomes[outcome.ordinal()] == 0 && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE) {
                 missing.add(outcome);
             }
         }
