@@ -316,7 +316,7 @@ public final class LogState {
     }
 
     /** Timestamp of the last entry, or 0 if there is none. */
-    long lastTimestampMs() {
+    public long lastTimestampMs() {
         return lastTimestampMs;
     }
 

@@ -1,6 +1,7 @@
 package io.quorumlog.log;
 
 import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.raft.Membership;
 
 /**
  * The result of recovery: the replayed state, from which exactly one {@link ReplicaLog} continues, and the position
@@ -153,6 +154,11 @@ public final class RecoveredLog {
     /** The committed feature level. Must not be called after {@link #takeState()}. */
     public int level() {
         return (int) state.level().value();
+    }
+
+    /** The newest membership, or null if the log is empty. Must not be called after {@link #takeState()}. */
+    public Membership membership() {
+        return state.membership();
     }
 
     /** Transfers ownership of the state to the caller. Can be called only once. */

@@ -19,6 +19,7 @@ import io.quorumlog.node.notice.ScrubLogger;
 import io.quorumlog.node.process.ProcessExit;
 import io.quorumlog.node.security.UsersWatcher;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.store.ReserveMode;
 import io.quorumlog.store.WriteMode;
@@ -26,6 +27,7 @@ import io.quorumlog.store.directory.FirstStart;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.LogDirectory;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.directory.Redundancy;
 import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.directory.Scrubber;
 import io.quorumlog.store.os.NativeLibrary;
@@ -33,6 +35,7 @@ import io.quorumlog.store.os.NoSpaceException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -128,9 +131,9 @@ final class Node {
 
     /** Reports a fatal error and exits; does not return. */
     private void fail(final Throwable thrown) {
-        if (thrown instanceof DamagedLogException) {
+        if (thrown instanceof DamagedLogException damage) {
             processExit.withError(inDirectory(thrown.getMessage()) + "; "
-                    + DamageAdvice.of(config.cluster().membership().size()));
+                    + DamageAdvice.of(orConfigured(damage.members())));
         } else if (thrown instanceof StorageException) {
             processExit.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {
@@ -171,13 +174,7 @@ final class Node {
             final ReserveMode reserve = config.retained().isLimited() ? ReserveMode.USE : ReserveMode.KEEP;
             final WriteMode writeMode = config.isMapped() ? WriteMode.MAPPED : WriteMode.DIRECT;
             try (OpenedLog opened = LogDirectory.open(config.dataDir(), identity, maxRecordBytes, reserve, writeMode);
-                    Scrubber scrubber = new Scrubber(
-                            opened,
-                            identity,
-                            new ScrubLogger(
-                                    opened,
-                                    metrics,
-                                    config.cluster().membership().size()));
+                    Scrubber scrubber = newScrubber(opened);
                     TraceFile trace = assembly.openTrace()) {
                 FirstStart.done(config.dataDir());
                 LOG.info(opened.recovered().report().summary());
@@ -191,6 +188,16 @@ final class Node {
         }
     }
 
+    private Scrubber newScrubber(final OpenedLog opened) {
+        final Membership members = orConfigured(opened.recovered().membership());
+        return new Scrubber(
+                opened, new NodeIdentity(config.nodeId(), members), new ScrubLogger(opened, metrics, members));
+    }
+
+    private Membership orConfigured(final Membership logged) {
+        return Objects.requireNonNullElse(logged, config.membership());
+    }
+
     private void runUntilStopped(
             final OpenedLog opened, final NodeIdentity identity, final EventLoop events, final TraceFile trace) {
         try {
@@ -202,7 +209,7 @@ final class Node {
             }
             RetentionLogger.onStart(config, log, opened.disk());
             final String originMessage =
-                    OriginMessages.of(opened, config.cluster().membership().size());
+                    OriginMessages.of(opened, Redundancy.isCopyTrusted(config.membership(), log.membership()));
             if (originMessage != null) {
                 LOG.info(originMessage);
             }

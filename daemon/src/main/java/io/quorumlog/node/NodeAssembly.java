@@ -12,6 +12,7 @@ import io.quorumlog.node.monitor.NodeMetrics;
 import io.quorumlog.node.notice.AuditLogger;
 import io.quorumlog.node.notice.BlankStateLogger;
 import io.quorumlog.node.notice.EntrySizeLogger;
+import io.quorumlog.node.notice.MembershipLogger;
 import io.quorumlog.node.notice.RoleLogger;
 import io.quorumlog.node.notice.RoundTripLogger;
 import io.quorumlog.node.security.UsersWatcher;
@@ -76,7 +77,8 @@ final class NodeAssembly {
                         users,
                         new MetricsWriter(metrics::text, events::wakeUp),
                         new RoleLogger(),
-                        new BlankStateLogger(log),
+                        new MembershipLogger(config.nodeId(), config.cluster(), config.isJoining()),
+                        new BlankStateLogger(log, config.isJoining()),
                         new EntrySizeLogger(config.maxEntryBytes()),
                         new RoundTripLogger(config.electionTimeoutMs()),
                         new AuditLogger()),

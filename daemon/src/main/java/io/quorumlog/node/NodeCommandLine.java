@@ -58,7 +58,7 @@ final class NodeCommandLine {
             return new Parsed(null, null, "quorumlog " + version + System.lineSeparator());
         }
         final SettingsReader reader = new SettingsReader(flags, environment);
-        final OfflineTask offline = OfflineFlags.read(flags, reader.dataDir());
+        final OfflineTask offline = OfflineFlags.read(flags, reader);
         return offline != null ? new Parsed(null, offline, null) : new Parsed(reader.read(), null, null);
     }
 
@@ -79,7 +79,7 @@ final class NodeCommandLine {
                 return "needs a value: " + setting.description();
             }
         }
-        return "needs two values, " + flag.paramLabel();
+        return (flag.arity().max() == 1 ? "needs a value, " : "needs two values, ") + flag.paramLabel();
     }
 
     private static ConfigException unknown(final List<String> unmatched) {
@@ -97,7 +97,7 @@ final class NodeCommandLine {
         return new ConfigException(
                 given.isEmpty() ? "''" : ConfigException.echo(given),
                 allowed.append(OfflineFlags.VERIFY + ", " + OfflineFlags.DUMP + ", " + OfflineFlags.TRUST_COPY
-                                + ", --help, --version")
+                                + ", " + OfflineFlags.SURVIVOR + ", --help, --version")
                         .toString());
     }
 
@@ -126,7 +126,8 @@ final class NodeCommandLine {
                 .customSynopsis(
                         COMMAND + " --node-id ID --cluster MEMBERS [--name value]...",
                         "       " + COMMAND + " --verify [--data-dir DIR]",
-                        "       " + COMMAND + " --dump FROM TO [--data-dir DIR]")
+                        "       " + COMMAND + " --dump FROM TO [--data-dir DIR]",
+                        "       " + COMMAND + " --survivor [--data-dir DIR] [--cluster-id ID]")
                 .description(
                         "Runs one member of a quorumlog cluster in the foreground. Each setting can also be given"
                                 + " as an environment variable, such as QUORUMLOG_NODE_ID for --node-id. Flags"
@@ -134,8 +135,8 @@ final class NodeCommandLine {
                         "")
                 .footer(
                         "",
-                        "Exit status: 0 stopped by SIGTERM or SIGINT; 1 startup failure or fatal error; 2"
-                                + " invalid setting.",
+                        "Exit status: 0 stopped by SIGTERM or SIGINT, or removed from the cluster; 1 startup"
+                                + " failure or fatal error; 2 invalid setting.",
                         "With --verify or --dump: 0 the data is intact; 1 it is damaged or in use by a node; 3"
                                 + " the output can't be written.",
                         "Example of a single-node cluster:",

@@ -7,9 +7,11 @@ import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.notice.AuditLogger;
 import io.quorumlog.node.notice.BlankStateLogger;
 import io.quorumlog.node.notice.EntrySizeLogger;
+import io.quorumlog.node.notice.MembershipLogger;
 import io.quorumlog.node.notice.RoleLogger;
 import io.quorumlog.node.notice.RoundTripLogger;
 import io.quorumlog.node.security.UsersWatcher;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaEnvironment;
@@ -33,6 +35,7 @@ record NodeEnvironment(
         UsersWatcher users,
         MetricsWriter metricsWriter,
         RoleLogger roles,
+        MembershipLogger membership,
         BlankStateLogger blankState,
         EntrySizeLogger sizes,
         RoundTripLogger roundTrips,
@@ -69,6 +72,12 @@ record NodeEnvironment(
     @Override
     public void onDiskFull() {
         stopForFullDisk.run();
+    }
+
+    @Override
+    public void onMembership(final Membership members) {
+        membership.onMembership(members);
+        blankState.onMembership(members);
     }
 
     @Override
@@ -149,6 +158,7 @@ record NodeEnvironment(
 
     @Override
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
+        blankState.onLeader(leaderId);
         roles.onRole(SystemNanoClock.INSTANCE.nanoTime(), role, term, leaderId, reason);
     }
 }

@@ -79,6 +79,8 @@ public final class NodeMain {
             exit.quietly(ProcessExit.STOPPED);
         } catch (final StorageException e) {
             exit.withLine(ProcessExit.FAILED, Node.inDirectory(task.dataDir(), e.getMessage()));
+        } catch (final ConfigException e) {
+            exit.withLine(ProcessExit.WRONG_SETTING, e.getMessage());
         }
     }
 

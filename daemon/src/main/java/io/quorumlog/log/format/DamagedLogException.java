@@ -1,5 +1,7 @@
 package io.quorumlog.log.format;
 
+import io.quorumlog.raft.Membership;
+
 /**
  * Thrown when stored records are damaged, or cannot be read while the log is in use. The message names the file, offset
  * and index where known. The node then stops or repairs itself.
@@ -9,6 +11,7 @@ public final class DamagedLogException extends StorageException {
 
     private final long position;
     private final long lastIntactIndex;
+    private transient Membership members;
 
     /**
      * Reports damage found while the log is in use.
@@ -45,6 +48,22 @@ public final class DamagedLogException extends StorageException {
     /** The position where the damage starts, or {@link RecordStream#NONE} if unknown. */
     public long position() {
         return position;
+    }
+
+    /** Whether the log is valid if it is cut off at the damage, and still has its first entry. */
+    public boolean hasIntactStart() {
+        return position != RecordStream.NONE && lastIntactIndex > 0;
+    }
+
+    /** Notes the newest membership of the damaged log, on which the advice to the operator depends. */
+    public DamagedLogException withMembers(final Membership newest) {
+        members = newest;
+        return this;
+    }
+
+    /** The newest membership of the damaged log, or null if unknown. */
+    public Membership members() {
+        return members;
     }
 
     /** Index of the last entry before the damage, or 0 if there is none. */

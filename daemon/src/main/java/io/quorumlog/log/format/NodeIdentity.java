@@ -15,6 +15,11 @@ public record NodeIdentity(int nodeId, Membership membership) {
         return membership.size() <= Handshake.MAX_MEMBERS && membership.size() > 0 && nodeId > 0;
     }
 
+    /** This owner with {@code join=true}, which accepts its log whichever members the headers name. */
+    public NodeIdentity asJoining() {
+        return new NodeIdentity(nodeId, Membership.joining(nodeId, membership.ids().toArray()));
+    }
+
     @Override
     public String toString() {
         return "node " + nodeId + " of members " + membership;

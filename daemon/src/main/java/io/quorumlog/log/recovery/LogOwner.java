@@ -18,6 +18,8 @@ final class LogOwner {
     private String source;
 
     private final boolean isSurvey;
+    /** Whether a survey has seen only headers that name the configured members, who need not be the founders. */
+    private boolean isProvisional;
     /** Describes the first file that names other members; null if there is none. */
     private String mismatch;
 
@@ -38,12 +40,17 @@ final class LogOwner {
         if (identity == null) {
             identity = identityOf(file, header);
             source = files.name(file);
+            isProvisional = (header.clusterIdHigh() | header.clusterIdLow()) == 0;
         }
         if (header.nodeId() != identity.nodeId()) {
             throw new ForeignLogException(files.name(file) + " belongs to node " + header.nodeId()
                     + ", but this is node " + identity.nodeId() + ": give each node its own data directory");
         }
-        checkMembers(file, header.membership());
+        if ((header.clusterIdHigh() | header.clusterIdLow()) != 0) {
+            onFounders(file, header.membership());
+        } else {
+            checkMembers(file, header.membership());
+        }
     }
 
     private NodeIdentity identityOf(final int file, final FileHeaderRecord header) {
@@ -55,8 +62,17 @@ final class LogOwner {
         return new NodeIdentity(header.nodeId(), members);
     }
 
-    /** Notes the membership recorded in a file, for {@link #checkFounders}. */
-    void checkMembers(final int file, final Membership members) {
+    /** Notes the founders that a file names, for {@link #checkFounders}. */
+    void onFounders(final int file, final Membership founders) {
+        if (isProvisional) {
+            isProvisional = false;
+            identity = new NodeIdentity(identity.nodeId(), founders);
+            source = files.name(file);
+        }
+        checkMembers(file, founders);
+    }
+
+    private void checkMembers(final int file, final Membership members) {
         if (mismatch == null && !members.equals(identity.membership())) {
             mismatch = files.name(file) + " belongs to a cluster with members " + members + ", but " + source
                     + " names members " + identity.membership();
@@ -75,7 +91,7 @@ final class LogOwner {
         }
         if (!isSurvey) {
             throw new ForeignLogException(
-                    mismatch + ": members change with ADD and REMOVE, and a node that is added" + " needs join=true");
+                    mismatch + ": members change with ADD and REMOVE, and a node that is added needs join=true");
         }
         // A node that is still joining has not received the entry that adds it.
         if (newest == null || newest.contains(identity.nodeId())) {

@@ -13,6 +13,7 @@ import io.quorumlog.log.format.IndexList;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,17 @@ public final class LogSurvey {
     public static LogSurvey of(final StoredFiles files) {
         final LogSurvey survey = new LogSurvey(files);
         try {
-            final RecoveredLog recovered = Recovery.recover(files, null, survey::onRecord);
+            final RecoveredLog recovered = Recovery.recover(files, null, new RecordObserver() {
+                @Override
+                public void onRecord(final long position, final LogRecord record) {
+                    survey.onRecord(position, record);
+                }
+
+                @Override
+                public void onDamage(final LogState before) {
+                    survey.state = before;
+                }
+            });
             survey.report = recovered.report();
             survey.state = recovered.takeState();
         } catch (final StorageException e) {
@@ -126,7 +137,9 @@ public final class LogSurvey {
     }
 
     /**
-     * The error that startup would report, or null if there is none. All other results are valid only if this is null.
+     * The error that startup would report, or null if there is none. If it
+     * {@linkplain DamagedLogException#hasIntactStart has an intact start}, the identity and the Raft state are those
+     * before the damage. All other results are valid only if this is null.
      */
     public StorageException damage() {
         return damage;
@@ -152,10 +165,24 @@ public final class LogSurvey {
         return format;
     }
 
+    /** The newest membership, committed or not; that of the newest header if the log has no entries. */
+    public Membership membership() {
+        return state.membership() == null ? identity.membership() : state.membership();
+    }
+
     /** The cluster ID as 32 hexadecimal digits, or null if the bootstrap entry is not known to be committed. */
     public String clusterId() {
-        final ClusterIdentity cluster = state.committedCluster();
-        return cluster == null ? null : ClusterIdentity.idText(cluster.high(), cluster.low());
+        return state.committedCluster() == null ? null : newestClusterId();
+    }
+
+    /** Like {@link #clusterId()}, but null only if there is no bootstrap entry at all. */
+    public String newestClusterId() {
+        final ClusterIdentity cluster = state == null ? null : state.cluster();
+        if (cluster == null) {
+            return null;
+        }
+        final long recreated = membership().isChanged() ? membership().entry().clusterIdHigh() : 0;
+        return ClusterIdentity.idText(recreated != 0 ? recreated : cluster.high(), cluster.low());
     }
 
     public boolean isBlank() {
@@ -198,6 +225,14 @@ public final class LogSurvey {
 
     public long lastTerm() {
         return state.lastTerm();
+    }
+
+    public long termAt(final long index) {
+        return state.terms().termAt(index);
+    }
+
+    public long lastTimestampMs() {
+        return state.lastTimestampMs();
     }
 
     /** Number of live client entries from {@link #firstIndex()} on. */

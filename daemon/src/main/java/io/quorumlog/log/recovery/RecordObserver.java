@@ -1,6 +1,7 @@
 package io.quorumlog.log.recovery;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.LogState;
 
 /** Observes each record that recovery applies. */
 @FunctionalInterface
@@ -9,4 +10,7 @@ interface RecordObserver {
 
     /** Called after an intact, valid record has been applied. Never called for records after a hole. */
     void onRecord(long position, LogRecord record);
+
+    /** Receives the state of the log before the damage that recovery is about to report. */
+    default void onDamage(final LogState before) {}
 }

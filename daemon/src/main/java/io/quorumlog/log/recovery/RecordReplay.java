@@ -137,7 +137,7 @@ final class RecordReplay {
                 LogRecord.HEADER_LENGTH,
                 record.payloadLength());
         if (record.kind() == RecordKind.CLUSTER && state.cluster() != null) {
-            owner.checkMembers(file, state.cluster().membership());
+            owner.onFounders(file, state.cluster().membership());
         }
     }
 

@@ -83,6 +83,7 @@ public final class Recovery {
     private final TornTail tornTail;
     private final LogOwner owner;
     private final NodeIdentity identity;
+    private final RecordObserver observer;
     /** Position of an incomplete atomic batch that an earlier pass has found at the end of the log. */
     private long tornBatch = RecordStream.NONE;
 
@@ -100,6 +101,7 @@ public final class Recovery {
         }
         this.files = files;
         this.identity = identity;
+        this.observer = observer;
         this.foundNumbers = foundNumbers;
         this.filesRead = filesRead;
         this.isVerification = isVerification;
@@ -268,6 +270,7 @@ public final class Recovery {
             if (filesRead == ALL) {
                 checkFounders(); // Another cluster's log must not be repaired.
             }
+            observer.onDamage(replay.state());
             final boolean isStartValid = replay.state().baseIndex() == 0 || isReset || isPrefixTrimmed(e.position());
             if (replay.isInBatch()) {
                 throw new DamagedLogException(

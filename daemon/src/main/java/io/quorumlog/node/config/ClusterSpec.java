@@ -1,10 +1,12 @@
 package io.quorumlog.node.config;
 
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.MemberAddresses;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The member list from the {@code cluster} setting: {@code 1=host:peerPort:clientPort,2=…}. A member with different
@@ -13,7 +15,7 @@ import java.util.List;
  */
 public final class ClusterSpec implements MemberAddresses {
     /** More members would only slow down commits; nine members tolerate four failures. */
-    static final int MAX_MEMBERS = 9;
+    public static final int MAX_MEMBERS = 9;
     /** Member IDs are encoded in 16 bits. */
     static final int MAX_ID = 65_535;
 
@@ -71,16 +73,22 @@ public final class ClusterSpec implements MemberAddresses {
     /** Formats the members in the setting's syntax, in ascending ID order. */
     @Override
     public String toString() {
-        final StringBuilder text = new StringBuilder();
-        for (final Member member : members) {
-            final boolean isOneHost = member.peer.host().equals(member.client.host());
-            text.append(text.length() == 0 ? "" : ",")
-                    .append(member.id)
-                    .append('=')
-                    .append(member.peer)
-                    .append(isOneHost ? ":" + member.client.port() : "/" + member.client);
-        }
-        return text.toString();
+        return members.stream()
+                .map(member -> format(member.id, member.peer.toString(), member.client.toString()))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns the setting that lists the members of an entry. */
+    public static String format(final MembersEntry entry) {
+        return entry.members().stream()
+                .map(member -> format(member.id(), member.peerAddress(), member.clientAddress()))
+                .collect(Collectors.joining(","));
+    }
+
+    private static String format(final int id, final String peer, final String client) {
+        final int colon = client.lastIndexOf(':');
+        final boolean isOneHost = peer.substring(0, peer.lastIndexOf(':')).equals(client.substring(0, colon));
+        return id + "=" + peer + (isOneHost ? client.substring(colon) : "/" + client);
     }
 
     /**
@@ -89,7 +97,7 @@ public final class ClusterSpec implements MemberAddresses {
      * @param source the setting's name for messages, with its environment variable if the value came from there
      * @throws ConfigException if the member list is invalid; names the invalid part
      */
-    static ClusterSpec parse(final String source, final String text) {
+    public static ClusterSpec parse(final String source, final String text) {
         final List<Member> members = new ArrayList<>();
         for (final String part : text.split(",", -1)) {
             if (part.isBlank()) {

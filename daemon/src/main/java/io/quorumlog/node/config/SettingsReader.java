@@ -168,6 +168,13 @@ public final class SettingsReader {
         }
     }
 
+    /** Returns the {@code cluster} setting, or null if it is not set. */
+    public ClusterSpec clusterIfSet() {
+        rejectControlCharacters(Setting.CLUSTER);
+        final String value = values.get(Setting.CLUSTER);
+        return value == null ? null : ClusterSpec.parse(sources.get(Setting.CLUSTER), value);
+    }
+
     public Path dataDir() {
         rejectControlCharacters(Setting.DATA_DIR);
         return path(Setting.DATA_DIR, "a directory");

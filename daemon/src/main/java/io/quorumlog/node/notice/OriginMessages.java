@@ -7,17 +7,17 @@ public final class OriginMessages {
     private OriginMessages() {}
 
     /**
-     * @param members the cluster size
+     * @param isCopyTrusted whether a copy of this member is trusted
      * @return one line, or null if there is nothing to report or {@link BlankStateLogger} reports it
      */
-    public static String of(final OpenedLog opened, final int members) {
+    public static String of(final OpenedLog opened, final boolean isCopyTrusted) {
         if (opened.recovered().isEmpty()) {
             return null;
         }
         return switch (opened.origin()) {
             case ORIGINAL -> null;
             case COPY, MIXED ->
-                members > 1 ? null : "data-dir is a copy; it is trusted because this is a single-node cluster";
+                isCopyTrusted ? "data-dir is a copy; it is trusted because this is a single-node cluster" : null;
             case NO_BIRTH_FILE ->
                 "data-dir had no BIRTH file, which is used to detect copies: the data is trusted, and the file"
                         + " has been created";

@@ -2,6 +2,7 @@ package io.quorumlog.node.notice;
 
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.node.monitor.NodeMetrics;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.directory.OpenedLog;
 import io.quorumlog.store.directory.Scrubber;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +13,9 @@ import org.slf4j.LoggerFactory;
  * Logs the result of verifying the files that startup did not read. If they are damaged, forces the next startup to
  * read the whole log.
  *
- * @param members the cluster size
+ * @param members the log's newest membership
  */
-public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, int members) implements Scrubber.Listener {
+public record ScrubLogger(OpenedLog opened, NodeMetrics metrics, Membership members) implements Scrubber.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubLogger.class);
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorumlog.node.offline;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import java.time.Instant;
 import org.agrona.DirectBuffer;
@@ -9,7 +10,7 @@ import org.agrona.DirectBuffer;
  * Formats an entry as a readable line: {@code 12@3 2026-11-25T10:00:00.123Z client 5 "hello"}. Printable ASCII in the
  * payload is unchanged, except that backslashes and quotes are escaped with a backslash. Line feed, carriage return and
  * tab become {@code \n}, {@code \r} and {@code \t}, and all other bytes become {@code \xNN}. A truncated payload is
- * followed by the number of omitted bytes. Not thread-safe.
+ * followed by the number of omitted bytes. A {@code MEMBERS} entry is decoded. Not thread-safe.
  */
 final class EntryFormatter {
     /** The default limit on the payload bytes shown. Each byte takes at most four characters. */
@@ -29,7 +30,20 @@ final class EntryFormatter {
         line.append(entry.index()).append('@').append(entry.term()).append(' ');
         line.append(Instant.ofEpochMilli(entry.timestampMs())).append(' ');
         line.append(RecordKind.name(entry.kind())).append(' ');
-        line.append(entry.payloadLength()).append(" \"");
+        line.append(entry.payloadLength()).append(' ');
+        final MembersEntry members = entry.kind() == RecordKind.MEMBERS
+                ? MembersEntry.decode(entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength())
+                : null;
+        if (members != null) {
+            line.append(MembersText.of(members));
+        } else {
+            appendPayload(entry);
+        }
+        return line.append(superseded ? " (superseded)\n" : "\n");
+    }
+
+    private void appendPayload(final LogRecord entry) {
+        line.append('"');
         final int shown = Math.min(entry.payloadLength(), maxShownBytes);
         final DirectBuffer bytes = entry.buffer();
         for (int i = 0; i < shown; i++) {
@@ -39,7 +53,6 @@ final class EntryFormatter {
         if (shown < entry.payloadLength()) {
             line.append(" and ").append(entry.payloadLength() - shown).append(" bytes more");
         }
-        return line.append(superseded ? " (superseded)\n" : "\n");
     }
 
     private void append(final byte b) {

@@ -2,8 +2,11 @@ package io.quorumlog.node.offline;
 
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.config.Setting;
+import io.quorumlog.node.config.SettingsReader;
 import io.quorumlog.node.config.WholeNumber;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -14,6 +17,8 @@ public final class OfflineFlags {
     public static final String DUMP = "--dump";
     static final String WHOLE = "--whole";
     public static final String TRUST_COPY = "--trust-copy";
+    public static final String SURVIVOR = "--survivor";
+    static final String CLUSTER_ID = "--cluster-id";
 
     private OfflineFlags() {}
 
@@ -37,6 +42,15 @@ public final class OfflineFlags {
                 .description("declare that a stopped node's copied data is the newest that exists, so that the member"
                         + " counts as if it had never lost data; use when members are permanently lost")
                 .build());
+        spec.addOption(OptionSpec.builder(SURVIVOR)
+                .description("after a majority is permanently lost: make a new cluster whose only member is this stopped"
+                        + " node; shows what may be lost and asks first; takes no setting except data-dir and cluster")
+                .build());
+        spec.addOption(OptionSpec.builder(CLUSTER_ID)
+                .paramLabel("ID")
+                .type(String.class)
+                .description("with " + SURVIVOR + ": confirm with the old cluster's ID instead of typing it")
+                .build());
     }
 
     /**
@@ -44,34 +58,50 @@ public final class OfflineFlags {
      *
      * @throws ConfigException if the flags are invalid; names the flag, its value and what is allowed
      */
-    public static OfflineTask read(final CommandLine.ParseResult flags, final Path dataDir) {
-        final boolean isVerify = flags.hasMatchedOption(VERIFY);
-        final boolean isTrustCopy = flags.hasMatchedOption(TRUST_COPY);
-        final String[] range = flags.matchedOptionValue(DUMP, null);
-        final boolean isWhole = flags.hasMatchedOption(WHOLE);
-        if (isWhole && range == null) {
-            throw new ConfigException(WHOLE, "can only be used with " + DUMP);
-        }
-        if (!isVerify && !isTrustCopy && range == null) {
+    public static OfflineTask read(final CommandLine.ParseResult flags, final SettingsReader settings) {
+        final Path dataDir = settings.dataDir();
+        requireTask(flags, WHOLE, DUMP);
+        requireTask(flags, CLUSTER_ID, SURVIVOR);
+        final List<String> tasks = Stream.of(SURVIVOR, TRUST_COPY, VERIFY, DUMP)
+                .filter(flags::hasMatchedOption)
+                .toList();
+        if (tasks.isEmpty()) {
             return null;
         }
-        final String task = isTrustCopy ? TRUST_COPY : isVerify ? VERIFY : DUMP;
-        if (range != null && !task.equals(DUMP)) {
-            throw new ConfigException(task, "can't be combined with " + DUMP);
+        final String task = tasks.get(0);
+        if (tasks.size() > 1) {
+            throw new ConfigException(task, "can't be combined with " + tasks.get(tasks.size() - 1));
         }
-        if (isTrustCopy && isVerify) {
-            throw new ConfigException(TRUST_COPY, "can't be combined with " + VERIFY);
+        checkSettings(flags, task);
+        return switch (task) {
+            case SURVIVOR ->
+                new Survivor(dataDir, settings.clusterIfSet(), flags.matchedOptionValue(CLUSTER_ID, null), System.in);
+            case TRUST_COPY -> new TrustCopy(dataDir);
+            case VERIFY -> new OfflineTask.Verify(dataDir);
+            default -> dump(dataDir, flags.matchedOptionValue(DUMP, null), flags.hasMatchedOption(WHOLE));
+        };
+    }
+
+    private static void requireTask(final CommandLine.ParseResult flags, final String option, final String task) {
+        if (flags.hasMatchedOption(option) && !flags.hasMatchedOption(task)) {
+            throw new ConfigException(option, "can only be used with " + task);
         }
+    }
+
+    private static void checkSettings(final CommandLine.ParseResult flags, final String task) {
+        final boolean takesCluster = task.equals(SURVIVOR);
         for (final Setting setting : Setting.values()) {
-            if (setting != Setting.DATA_DIR && flags.hasMatchedOption(setting.flag())) {
+            final boolean isAllowed = setting == Setting.DATA_DIR || takesCluster && setting == Setting.CLUSTER;
+            if (!isAllowed && flags.hasMatchedOption(setting.flag())) {
                 throw new ConfigException(
                         setting.flag(),
-                        "has no meaning with " + task + "; the only setting allowed is " + Setting.DATA_DIR.flag());
+                        "has no meaning with " + task
+                                + (takesCluster
+                                        ? "; the only settings allowed are " + Setting.CLUSTER.flag() + " and "
+                                        : "; the only setting allowed is ")
+                                + Setting.DATA_DIR.flag());
             }
         }
-        return isTrustCopy
-                ? new TrustCopy(dataDir)
-                : isVerify ? new OfflineTask.Verify(dataDir) : dump(dataDir, range, isWhole);
     }
 
     private static OfflineTask dump(final Path dataDir, final String[] range, final boolean isWhole) {

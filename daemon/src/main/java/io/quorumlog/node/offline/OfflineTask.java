@@ -6,19 +6,21 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.log.recovery.Salvage;
+import io.quorumlog.node.config.ClusterSpec;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.directory.OfflineDirectory;
+import io.quorumlog.store.directory.Redundancy;
+import io.quorumlog.store.directory.RemovedMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
- * A task on the data directory of a stopped node. No task repairs anything, and only {@link TrustCopy} modifies the
- * directory.
+ * A task on the data directory of a stopped node. Only {@link TrustCopy} and {@link Survivor} modify the directory.
  */
-public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy {
+public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy, Survivor {
     Path dataDir();
 
     /**
@@ -76,15 +78,16 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                             "at the next start",
                             "deletes files that are no longer needed: " + String.join(", ", survey.filesToDelete()));
                 }
+                if (RemovedMarker.exists(dataDir)) {
+                    line(output, "at the next start", "refuses to start, because this member was removed");
+                }
                 line(output, "sound", survey.records() + " records, every checksum right");
             }
         }
 
         private static String blank(final LogSurvey survey, final boolean isCopy, final boolean isUnderRepair) {
-            if (survey.isCopy()
-                    || isCopy
-                            && !survey.isBlank()
-                            && survey.identity().membership().size() > 1) {
+            final Membership members = survey.membership();
+            if (survey.isCopy() || isCopy && !survey.isBlank() && !Redundancy.isCopyTrusted(members, members)) {
                 return "yes, it is a copy, and may lack what the member has acknowledged since";
             }
             return isUnderRepair || survey.hasLostEntries() ? "yes, it lost entries" : survey.isBlank() ? "yes" : "no";
@@ -100,10 +103,13 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
             final String clusterId = survey.clusterId();
             line(output, "format", Integer.toString(survey.format()));
             line(output, "node", Integer.toString(identity.nodeId()));
-            line(
-                    output,
-                    "members",
-                    identity.membership().ids().mapToObj(Integer::toString).collect(Collectors.joining(", ")));
+            final Membership members = survey.membership();
+            line(output, "members", MembersText.of(members));
+            if (members.isChanged()) {
+                line(output, "members changed", "at entry " + members.index());
+                line(output, "addresses", ClusterSpec.format(members.entry()));
+                line(output, "removed IDs", MembersText.ids(members.entry().removed()));
+            }
             line(output, "cluster", clusterId == null ? "not known yet" : clusterId);
             if (directory.isCopy(survey)) {
                 line(output, "copy", "yes, on which no node has run yet");

@@ -9,6 +9,7 @@ import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.store.directory.LogDirectory;
 import io.quorumlog.store.directory.OfflineDirectory;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.os.NativeLibrary;
 import java.io.IOException;
 import java.io.Writer;
@@ -23,6 +24,7 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
 
     @Override
     public void run(final Writer output) throws IOException {
+        RemovedMarker.check(dataDir);
         final NodeIdentity copied = copiedMember();
         OfflineTask.line(output, "data-dir", dataDir.toString());
         if (copied == null) {
@@ -36,6 +38,14 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             opened.finishStart();
             OfflineTask.line(output, "node", Integer.toString(copied.nodeId()));
             OfflineTask.line(output, "entries", "up to " + log.lastIndex());
+            if (log.membership() != null && log.membership().isChanged()) {
+                OfflineTask.line(
+                        output,
+                        "beware",
+                        "if the members are no longer " + MembersText.of(log.membership()) + ", a second cluster can"
+                                + " form; if this is an older backup, run " + OfflineFlags.SURVIVOR
+                                + " before you start the node");
+            }
         }
         OfflineTask.line(
                 output,
@@ -70,7 +80,7 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
                 throw new StorageException("data directory " + dataDir
                         + ": no leader had ever brought this member up to date, so it can't be trusted");
             }
-            return survey.isCopy() || directory.isCopy(survey) ? survey.identity() : null;
+            return survey.isCopy() || directory.isCopy(survey) ? survey.identity().asJoining() : null;
         }
     }
 }

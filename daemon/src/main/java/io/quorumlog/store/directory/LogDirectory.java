@@ -10,8 +10,10 @@ import io.quorumlog.log.format.ForeignLogException;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.MembershipSearch;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.log.recovery.StoredFiles;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.store.ChronicleFlags;
 import io.quorumlog.store.ChronicleRecordStream;
 import io.quorumlog.store.DirectoryWatch;
@@ -40,6 +42,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -62,11 +65,6 @@ import org.agrona.CloseHelper;
  * ({@link StoreFormat}), so this step can be repeated after a crash.
  */
 public final class LogDirectory implements AutoCloseable {
-    /** In a smaller cluster, the other members do not form a majority without this one. */
-    private static final int SMALLEST_CLUSTER_THAT_REPAIRS = 3;
-
-    private static final int SMALLEST_CLUSTER_WITH_OTHERS = 2;
-
     /** How many of the newest files startup reads. This takes 0.2 s, or 0.5 s from disk. */
     private static final int FILES_READ = 5;
 
@@ -113,13 +111,23 @@ public final class LogDirectory implements AutoCloseable {
             final int maxRecordBytes,
             final ReserveMode mode,
             final WriteMode writeMode) {
+        return open(directory, identity, maxRecordBytes, mode, writeMode, false);
+    }
+
+    private static OpenedLog open(
+            final Path directory,
+            final NodeIdentity identity,
+            final int maxRecordBytes,
+            final ReserveMode mode,
+            final WriteMode writeMode,
+            final boolean acceptsLoss) {
         final LogDirectory locked = lock(directory);
         try {
             final SpaceReserve reserve = new SpaceReserve(directory, mode, maxRecordBytes);
             reserve.ensureSlack();
             LibC.require();
             final DamageRepair repair = new DamageRepair(directory, locked.files);
-            final RecoveredLog recovered = locked.recover(identity, repair);
+            final RecoveredLog recovered = locked.recover(identity, repair, acceptsLoss);
             final long end = recovered.isEmpty() ? RecordStream.NONE : recovered.end();
             return new OpenedLog(
                     locked,
@@ -138,6 +146,16 @@ public final class LogDirectory implements AutoCloseable {
         return open(directory, identity, maxRecordBytes, ReserveMode.IGNORE, WriteMode.MAPPED);
     }
 
+    /** Opens a log for a tool, and sets damaged entries aside even if no other member can replace them. */
+    public static OpenedLog openCuttingDamage(
+            final Path directory, final NodeIdentity identity, final int maxRecordBytes) {
+        return open(directory, identity, maxRecordBytes, ReserveMode.IGNORE, WriteMode.MAPPED, true);
+    }
+
+    RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair) {
+        return recover(identity, repair, false);
+    }
+
     /**
      * Recovers the log, truncating it at any damage and retrying until no damage remains.
      *
@@ -146,13 +164,10 @@ public final class LogDirectory implements AutoCloseable {
      * damage. A copy lacks later entries anyway, which is why its member is blank. If a gap stopped the member from
      * voting, a cluster whose members were all restored from copies could not elect a leader.
      */
-    RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair) {
+    private RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair, final boolean acceptsLoss) {
         final Path verify = directory.resolve(VERIFY_NAME);
         final boolean isToBeVerified = Files.exists(verify);
         final int filesRead = isToBeVerified || repair.isPending() ? Integer.MAX_VALUE : FILES_READ;
-        // No other member remembers what a single-member cluster has promised, so its copy is trusted.
-        final boolean isUntrustedCopy =
-                origin == Origin.COPY && identity.membership().size() > 1;
         long cutAt = Long.MAX_VALUE;
         while (true) {
             try {
@@ -164,19 +179,26 @@ public final class LogDirectory implements AutoCloseable {
                 } else if (!isToBeVerified && !recovered.areIndexesValid()) {
                     verifyAtNextStart("a closed file's index does not match its entries");
                 }
+                final boolean isCopyTrusted = Redundancy.isCopyTrusted(identity.membership(), recovered.membership());
                 if (!repair.isPending()) {
                     origin = origin.forLevel(recovered.level());
-                    return origin.isRestored() && identity.membership().size() > 1 ? recovered.asCopy() : recovered;
+                    return origin.isRestored() && !isCopyTrusted ? recovered.asCopy() : recovered;
                 }
                 if (!recovered.needsRepair()) {
-                    return isUntrustedCopy ? recovered.asCopy() : recovered.withLostEntries();
+                    return origin == Origin.COPY && !isCopyTrusted ? recovered.asCopy() : recovered.withLostEntries();
                 }
                 // This looks like a torn tail, but an earlier startup that crashed may have set aside the evidence of
                 // damage.
                 repair.cutOff(recovered.keptEnd());
             } catch (final DamagedLogException e) {
-                if (!isRepairable(e, identity, origin) || e.position() >= cutAt) {
-                    throw e;
+                final Membership members =
+                        Objects.requireNonNullElse(MembershipSearch.newestIn(files), identity.membership());
+                // A pending repair may already have set aside the entries that added the other members.
+                final boolean mayCut = acceptsLoss || repair.isPending()
+                        ? e.hasIntactStart()
+                        : isRepairable(e, new NodeIdentity(identity.nodeId(), members), origin);
+                if (!mayCut || e.position() >= cutAt) {
+                    throw e.withMembers(members);
                 }
                 cutAt = e.position();
                 repair.cutOff(e);
@@ -191,16 +213,14 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether the other members can safely replace the damaged entries. They must form a majority by themselves, unless
-     * this directory is a copy, which defers to them anyway. This member must also still have its first entry, which
-     * proves that a cluster existed. A member that remembers nothing might bootstrap a new cluster with other members
-     * that lost their logs.
+     * Whether the other members can safely replace the damaged entries. This member must still have its first entry,
+     * which proves that a cluster existed. A member that remembers nothing might bootstrap a new cluster with other
+     * members that lost their logs.
+     *
+     * @param current the member and the newest known membership
      */
-    static boolean isRepairable(final DamagedLogException damage, final NodeIdentity identity, final Origin origin) {
-        return damage.position() != RecordStream.NONE
-                && damage.lastIntactIndex() > 0
-                && identity.membership().size()
-                        >= (origin == Origin.COPY ? SMALLEST_CLUSTER_WITH_OTHERS : SMALLEST_CLUSTER_THAT_REPAIRS);
+    static boolean isRepairable(final DamagedLogException damage, final NodeIdentity current, final Origin origin) {
+        return damage.hasIntactStart() && Redundancy.canOthersRepair(current, origin);
     }
 
     /**

@@ -38,14 +38,22 @@ public final class OpenedLog implements AutoCloseable {
      * @return a one-line description of the damage and where the damaged files are now, or null if there was none
      */
     public String finishStart() {
-        stream.write();
-        try (FileForce force = new FileForce(directory.path())) {
-            force.forceFile(stream.currentFile());
-        }
-        FileForce.forceDirectory(directory.path());
+        flush();
         final String repaired = repair.isPending() ? repair.finish() : null;
         directory.copyDetector().recreate(stream.lastHardState());
         return repaired;
+    }
+
+    /** Flushes the records written since the log was opened. Only for use before a {@link FlushThread} runs. */
+    public void flush() {
+        stream.write();
+        try (FileForce force = new FileForce(directory.path())) {
+            final int first = recovered.isEmpty() ? stream.currentFile() : recovered.newestFile();
+            for (int file = first; file <= stream.currentFile(); file++) {
+                force.forceFile(file);
+            }
+        }
+        FileForce.forceDirectory(directory.path());
     }
 
     /** The directory's origin as found at startup. */

@@ -2,6 +2,7 @@ package io.quorumlog.store.directory;
 
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.store.AtomicFile;
+import io.quorumlog.store.FileForce;
 import io.quorumlog.store.os.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,18 @@ public final class RemovedMarker {
             AtomicFile.write(file, "member " + reporter + " reported that member " + nodeId + " was removed\n");
         } catch (final IOException e) {
             throw new StorageException(file + ": cannot be written: " + IoErrors.of(e), e);
+        }
+    }
+
+    /** @throws StorageException if the file exists and cannot be deleted */
+    public static void delete(final Path directory) {
+        final Path file = directory.resolve(NAME);
+        try {
+            if (Files.deleteIfExists(file)) {
+                FileForce.forceDirectory(directory);
+            }
+        } catch (final IOException e) {
+            throw new StorageException(file + ": cannot be deleted: " + IoErrors.of(e), e);
         }
     }
 

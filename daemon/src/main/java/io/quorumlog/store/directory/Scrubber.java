@@ -61,7 +61,11 @@ public final class Scrubber implements AutoCloseable {
         void onAborted(String why);
     }
 
-    /** Creates a scrubber for the files, if any, that were not read when the log was opened. */
+    /**
+     * Creates a scrubber for the files, if any, that were not read when the log was opened.
+     *
+     * @param identity the member and the log's newest membership
+     */
     public Scrubber(final OpenedLog opened, final NodeIdentity identity, final Listener listener) {
         this(
                 new ChronicleFiles(opened.directory()),

@@ -17,6 +17,8 @@ final class CommitScanner implements AutoCloseable {
     private final RecordCursor cursor;
     private final int firstFile;
     private final Consumer<String> onCluster;
+    private final long passedIndex;
+    private final long passedTerm;
 
     /** The first index of each term, for the entries that are not delivered yet. */
     private final TreeMap<Long, Long> terms = new TreeMap<>();
@@ -27,12 +29,19 @@ final class CommitScanner implements AutoCloseable {
     private @Nullable String uncommittedCluster;
     private long clusterIndex;
 
-    /** @param onCluster is told each committed cluster ID in the files */
-    CommitScanner(final LogFile first, final Consumer<String> onCluster) throws FileChangedException {
+    /**
+     * @param onCluster is told each committed cluster ID in the files
+     * @param passedIndex the last committed entry that the tailer has read, or 0
+     */
+    CommitScanner(final LogFile first, final Consumer<String> onCluster, final long passedIndex, final long passedTerm)
+            throws FileChangedException {
+        this.passedIndex = passedIndex;
+        this.passedTerm = passedTerm;
         this.onCluster = onCluster;
         firstFile = first.number();
         lastIndex = first.header().prevIndex();
         lastTerm = first.header().prevTerm();
+        terms.put(lastIndex, lastTerm);
         cursor = new RecordCursor(first);
     }
 
@@ -72,7 +81,7 @@ final class CommitScanner implements AutoCloseable {
         if (index > lastIndex + 1 || index <= commitIndex) {
             throw cursor.file().damaged("entry " + index + " leaves a gap or supersedes a committed entry");
         }
-        if (index <= lastIndex || record.term() != lastTerm || terms.isEmpty()) {
+        if (index <= lastIndex || record.term() != lastTerm) {
             terms.tailMap(index).clear();
             terms.put(index, record.term());
         }
@@ -111,6 +120,12 @@ final class CommitScanner implements AutoCloseable {
         if (uncommittedCluster != null && watermark >= clusterIndex) {
             onCluster.accept(uncommittedCluster);
             uncommittedCluster = null;
+        }
+        // Terms never decrease along a log, and --survivor continues in a much higher one.
+        if (commitIndex < passedIndex && termAt(Math.min(watermark, passedIndex)) > passedTerm) {
+            throw new TailException("data directory " + cursor.file().directory() + " no longer holds entry "
+                    + passedIndex + ", which was already read: the cluster was recreated with --survivor or restored"
+                    + " from a backup, and uses that index again");
         }
         commitIndex = Math.max(commitIndex, watermark);
     }

@@ -21,6 +21,8 @@ public final class CommittedTailer implements AutoCloseable {
     private final Path directory;
     private long nextIndex;
     private boolean startsAtOldest; // until the first entry is delivered
+    private long passedIndex; // the last entry read, of any kind
+    private long passedTerm;
     private @Nullable String clusterId;
     private @Nullable CommitScanner scanner;
     private @Nullable RecordCursor entries; // follows the scanner
@@ -62,7 +64,8 @@ public final class CommittedTailer implements AutoCloseable {
      * exception, the next call tries the same index again.
      *
      * @throws TrimmedException if the next entry is no longer in the files
-     * @throws TailException if the files are unreadable, damaged, in a newer format, or of another cluster than before
+     * @throws TailException if the files are unreadable, damaged, in a newer format, of another cluster than before,
+     *     or have other entries in place of those already read
      */
     public @Nullable Entry poll() {
         if (isClosed) {
@@ -87,6 +90,8 @@ public final class CommittedTailer implements AutoCloseable {
         }
         while (scanner != null && entries != null && scanner.isCommitted(nextIndex)) {
             final LogRecord record = find(entries, nextIndex, scanner.termAt(nextIndex));
+            passedIndex = nextIndex;
+            passedTerm = record.term();
             if (record.kind() == RecordKind.CLIENT) {
                 final byte[] payload = new byte[record.payloadLength()];
                 record.buffer().getBytes(LogRecord.HEADER_LENGTH, payload);
@@ -118,7 +123,7 @@ public final class CommittedTailer implements AutoCloseable {
             return;
         }
         nextIndex = Math.max(nextIndex, first);
-        scanner = new CommitScanner(file, this::checkCluster);
+        scanner = new CommitScanner(file, this::checkCluster, passedIndex, passedTerm);
         entries = new RecordCursor(file);
     }
 

@@ -1,0 +1,46 @@
+package io.quorumlog.node.offline;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.ReplicaLog;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The atomic batch that turns a log into that of a new cluster. */
+final class SurvivorBatch {
+    /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
+    static final long TERM_JUMP = 1_000_000;
+
+    static final int MAX_BYTES = 4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + MembersEntry.MAX_LENGTH;
+
+    private SurvivorBatch() {}
+
+    /** Raises the term and appends the batch. A blank member stays blank. */
+    static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
+        log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
+        log.reserveBatch(MAX_BYTES);
+        if (log.nextLevel() < Level.MEMBERSHIP) {
+            appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
+        }
+        if (log.nextFirstIndex() <= log.baseIndex()) {
+            // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
+            appendNumber(log, RecordKind.TRIM, log.baseIndex() + 1, Long.BYTES, nowMs);
+        }
+        if (log.checkpointStart() > 0) {
+            // An empty table ends all writers, whose acknowledged entries may be lost.
+            appendNumber(log, RecordKind.CHECKPOINT, log.lastIndex() + 1, Long.BYTES, nowMs);
+        }
+        final byte[] payload = members.encode();
+        log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
+    }
+
+    private static void appendNumber(
+            final ReplicaLog log, final byte kind, final long value, final int length, final long nowMs) {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
+        payload.putLong(0, value, LITTLE_ENDIAN);
+        log.appendEntry(kind, true, log.term(), nowMs, payload, 0, length);
+    }
+}
