@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.status.Traffic;
+import org.jspecify.annotations.Nullable;
 
 /** What the commands of all connections share. One thread. */
 public final class NodeContext {
@@ -13,7 +14,7 @@ public final class NodeContext {
     private final LogRecord view = new LogRecord();
     private final ReadOptions readOptions = new ReadOptions();
     private final TransactionMemory transactionMemory = new TransactionMemory();
-    private int lastLeaderId;
+    private @Nullable String lastLeaderAddress;
 
     public NodeContext(final ReplicatedLog log, final long transferTimeoutNs) {
         this.log = log;
@@ -55,13 +56,15 @@ public final class NodeContext {
         return readOptions;
     }
 
-    /** The current leader, or the last one during an election; 0 if none was ever known. */
-    public int lastLeaderId() {
-        return lastLeaderId;
+    /** The client address of the current leader, or of the last one during an election; null if none was ever known. */
+    public @Nullable String lastLeaderAddress() {
+        return lastLeaderAddress;
     }
 
-    /** Notes the current leader; 0 if there is none. */
+    /** Notes the current leader; 0 if there is none. Its address is kept, because the member may be removed. */
     public void onLeader(final int leaderId) {
-        lastLeaderId = leaderId == 0 ? lastLeaderId : leaderId;
+        if (leaderId != 0) {
+            lastLeaderAddress = log.clientAddress(leaderId);
+        }
     }
 }

@@ -114,6 +114,9 @@ public interface ReplicatedLog {
      */
     long connectedMembers();
 
+    /** Changes whenever the members, their addresses or their right to vote may have changed. */
+    int membersVersion();
+
     /** Where clients reach a member, {@code host:port}; null if it is no member. */
     @Nullable
     String clientAddress(int member);

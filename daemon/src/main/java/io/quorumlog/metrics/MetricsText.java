@@ -103,15 +103,29 @@ public final class MetricsText {
                 GAUGE,
                 "1 while this member's data is missing or incomplete, so that it counts as failed.",
                 replica.isBlank() ? 1 : 0);
-        single("members", GAUGE, "Members of the cluster.", status.members().size());
-        single(
-                "members_connected",
-                GAUGE,
-                "Members connected to this node, including itself.",
-                status.members().stream().filter(NodeStatus.Member::connected).count());
+        membership(status);
         single("level", GAUGE, "The cluster's feature level.", status.level().now());
         single("elections_total", COUNTER, "Elections started by this node.", status.electionsTotal());
         single("leader_changes_total", COUNTER, "Leader changes seen by this node.", replica.leaderChangesTotal());
+    }
+
+    private void membership(final NodeStatus status) {
+        final List<NodeStatus.Member> connected =
+                status.members().stream().filter(NodeStatus.Member::connected).toList();
+        single(
+                "members",
+                GAUGE,
+                "Members of the cluster, including learners.",
+                status.members().size());
+        single("members_connected", GAUGE, "Members connected to this node, including itself.", connected.size());
+        single("voters", GAUGE, "Members that vote.", status.voters());
+        single(
+                "voters_connected",
+                GAUGE,
+                "Voters connected to this node, including itself if it votes.",
+                connected.stream().filter(member -> !member.isLearner()).count());
+        single("learner", GAUGE, "1 while this node does not vote.", status.isLearner() ? 1 : 0);
+        single("membership_index", GAUGE, "Index of the last membership change; 0 if none.", status.membershipIndex());
     }
 
     private void log(final NodeStatus status) {
@@ -159,6 +173,10 @@ public final class MetricsText {
         metric("peer_connected", GAUGE, "1 if this node is connected to the peer.");
         for (final NodeStatus.Member peer : peers) {
             labelled("peer", peer.id(), peer.connected() ? 1 : 0);
+        }
+        metric("peer_learner", GAUGE, "1 if the peer is a learner.");
+        for (final NodeStatus.Member peer : peers) {
+            labelled("peer", peer.id(), peer.isLearner() ? 1 : 0);
         }
         if (!RoleKind.LEADER.toString().equals(status.role())) {
             return;

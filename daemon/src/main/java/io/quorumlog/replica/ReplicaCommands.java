@@ -214,6 +214,11 @@ final class ReplicaCommands implements ReplicatedLog {
         return connected;
     }
 
+    @Override
+    public int membersVersion() {
+        return directory.version();
+    }
+
     private boolean isConnected(final int member) {
         return member == config.memberId() || surroundings.isConnected(member);
     }

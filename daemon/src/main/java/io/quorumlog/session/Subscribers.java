@@ -18,6 +18,7 @@ final class Subscribers {
 
     private int seenLeaderId;
     private long seenConnected;
+    private int seenVersion;
 
     Subscribers(final NodeContext node) {
         this.node = node;
@@ -36,14 +37,18 @@ final class Subscribers {
         return all.size();
     }
 
-    /** Whether the leader or the connected members have changed since the last call. To be called in each turn. */
+    /** Whether the leader, the members or their connections have changed since the last call. To be called in each turn. */
     boolean haveMembersChanged() {
         final int leaderId = log.reachableLeaderId();
         final long connected = all.isEmpty() ? seenConnected : log.connectedMembers();
-        final boolean changed = leaderId != seenLeaderId || connected != seenConnected;
+        final int version = log.membersVersion();
+        final boolean changed = leaderId != seenLeaderId || connected != seenConnected || version != seenVersion;
         seenLeaderId = leaderId;
         seenConnected = connected;
-        node.onLeader(leaderId);
+        seenVersion = version;
+        if (changed) {
+            node.onLeader(leaderId);
+        }
         return changed;
     }
 

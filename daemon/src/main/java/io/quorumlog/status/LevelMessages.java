@@ -25,8 +25,7 @@ public final class LevelMessages {
         return status.members().stream()
                 .filter(NodeStatus.Member::connected)
                 .mapToInt(NodeStatus.Member::speaks)
-                .min()
-                .orElseThrow();
+                .reduce(status.level().speaks(), Math::min);
     }
 
     /** The error for a command that needs a higher level than the cluster's. */

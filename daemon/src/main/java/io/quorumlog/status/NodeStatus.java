@@ -47,9 +47,22 @@ public record NodeStatus(
         return (int) members.stream().filter(member -> !member.isLearner()).count();
     }
 
-    /** The member of this id. */
-    public Member member(final int id) {
-        return members.stream().filter(member -> member.id() == id).findFirst().orElseThrow();
+    /** The member with this ID, or null if there is none. A node that is joining may itself be missing. */
+    public @Nullable Member member(final int id) {
+        return members.stream().filter(member -> member.id() == id).findFirst().orElse(null);
+    }
+
+    /** Whether this node has no vote: it is a learner, or not a member as far as it knows. */
+    public boolean isLearner() {
+        final Member self = member(nodeId);
+        return self == null || self.isLearner();
+    }
+
+    /** The members that Redis libraries are told of: the voters whose client address is known. */
+    public List<Member> advertised() {
+        return members.stream()
+                .filter(member -> !member.isLearner() && !member.clientAddress().isEmpty())
+                .toList();
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.NodeStatus;
@@ -85,18 +86,36 @@ class MetricsTextTest {
 
     @Test
     void textOfTheLargestClusterFitsAReply() {
-        final int length = text("leader", 9).length();
+        final int length = text("leader", MembersEntry.MAX_MEMBERS).length();
 
         assertTrue(length < ReplyOutput.MAX_CLAIM_BYTES, length + " bytes");
     }
 
+    @Test
+    void learnersAreNotCountedAsVoters() {
+        final Map<String, String> leader = samples(text("leader", 3, 2));
+
+        assertEquals("3", leader.get("quorumlog_members"));
+        assertEquals("2", leader.get("quorumlog_voters"));
+        assertEquals("1", leader.get("quorumlog_voters_connected"));
+        assertEquals("0", leader.get("quorumlog_learner"));
+        assertEquals("77", leader.get("quorumlog_membership_index"));
+        assertEquals("1", leader.get("quorumlog_peer_learner{peer=\"2\"}"));
+        assertEquals("0", leader.get("quorumlog_peer_learner{peer=\"3\"}"));
+        assertEquals("1", samples(text("follower", 3, 1)).get("quorumlog_learner"));
+    }
+
     private static String text(final String role, final int members) {
+        return text(role, members, 0);
+    }
+
+    private static String text(final String role, final int members, final int learner) {
         final List<NodeStatus.Member> all = IntStream.rangeClosed(1, members)
                 .mapToObj(id -> new NodeStatus.Member(
                         id,
                         "p" + id,
                         "c" + id,
-                        "",
+                        id == learner ? NodeStatus.Member.LEARNER : "",
                         id < 3,
                         role.equals("leader") ? 100 + id : NodeStatus.UNKNOWN,
                         role.equals("leader") ? 12 : NodeStatus.NEVER,
@@ -131,7 +150,7 @@ class MetricsTextTest {
                 4,
                 5,
                 6,
-                0,
+                77,
                 all);
         final long[] errors = new long[ErrorCounts.CODES.size()];
         errors[ErrorCounts.CODES.indexOf("UNCERTAIN")] = 3;

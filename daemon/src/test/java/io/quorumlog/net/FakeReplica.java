@@ -345,6 +345,11 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
+    public int membersVersion() {
+        return 0;
+    }
+
+    @Override
     public long connectedMembers() {
         return 1;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +199,33 @@ class ClientSessionSentinelTest {
                 "*3\r\n" + bulks("master") + ":2\r\n*1\r\n*3\r\n" + bulks("::1", "6503", "4") + "*5\r\n"
                         + bulks("slave", "::1") + ":6503\r\n" + bulks("connected") + ":2\r\n*5\r\n" + bulks("slave", "")
                         + ":0\r\n" + bulks("connect") + ":2\r\n",
+                client.replies());
+    }
+
+    @Test
+    void learnerIsNeitherOfferedNorCounted() {
+        final String[] questions = {
+            "SENTINEL MASTER quorumlog", "SENTINEL REPLICAS quorumlog", "SENTINEL SENTINELS quorumlog", "ROLE"
+        };
+        final String withoutLearner = client.line(questions).replies();
+
+        log.members = List.of(1, 2, 3, 4);
+        log.connectedMembers = 0b1101;
+        log.learner = 4;
+
+        assertEquals(withoutLearner, client.line(questions).replies());
+    }
+
+    @Test
+    void memberWithUnknownAddressIsNotOffered() {
+        log.follows(2, 3);
+        log.withoutAddress = 3;
+
+        client.line("SENTINEL SENTINELS quorumlog", "ROLE");
+
+        assertEquals(
+                "*1\r\n" + sentinel(false, 2, "s_down,sentinel,disconnected") + "*5\r\n" + bulks("slave", "") + ":0\r\n"
+                        + bulks("connect") + ":0\r\n",
                 client.replies());
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.command.compat.Subscriptions;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -291,5 +292,46 @@ class ClientSessionSubscriberTest {
         other.line("PUNSUBSCRIBE");
 
         assertEquals(0, sessions.subscribers().count());
+    }
+
+    @Test
+    void addedMemberIsAnnouncedOnceItVotes() {
+        subscribe("PSUBSCRIBE *");
+        log.members = List.of(1, 2, 3, 4);
+        log.connectedMembers = 0b1111;
+        log.learner = 4;
+        assertEquals("", client.turn().replies());
+
+        log.learner = 0;
+
+        final String added = " ::1:6504 ::1 6504 @ quorumlog ::1 6501";
+        assertEquals(
+                message("*", "pmessage", "*", "+slave", "slave" + added)
+                        + message("*", "pmessage", "*", "+sentinel", "sentinel" + added),
+                client.turn().replies());
+    }
+
+    @Test
+    void removedMemberIsDownEvenIfAnotherTakesItsPosition() {
+        subscribe("SUBSCRIBE +sdown -sdown");
+
+        log.members = List.of(1, 3, 4);
+        log.connectedMembers = 0b1101;
+
+        assertEquals(
+                message("*", "message", "+sdown", "slave ::1:6502 ::1 6502 @ quorumlog ::1 6501"),
+                client.turn().replies());
+    }
+
+    @Test
+    void previousLeaderMayHaveBeenRemoved() {
+        subscribe("PSUBSCRIBE *");
+
+        log.members = List.of(2, 3);
+        log.follows(2, 3);
+
+        assertEquals(
+                message("*", "pmessage", "*", "+switch-master", SWITCH) + message("*", "pmessage", "*", "+sdown", OLD),
+                client.turn().replies());
     }
 }

@@ -49,13 +49,16 @@ class FakeLog implements ReplicatedLog {
     String transferRefusal;
     int transferTarget;
     long nowNs = -5_000 * MS; // the monotonic clock may well be negative
-    long connectedMembers = 0b101;
+    long connectedMembers = 0b101; // by ID
+    List<Integer> members = List.of(1, 2, 3);
+    int learner;
+    int withoutAddress;
     String clusterId = "00112233445566778899aabbccddeeff";
     boolean knowsWhatIsCommitted = true;
     int level = Level.NEWEST;
     int nextLevel = Level.NEWEST;
     long levelRisesInMs = NodeStatus.UNKNOWN;
-    final int[] speaks = {Level.NEWEST, Level.NEWEST, Level.NEWEST};
+    final int[] speaks = {Level.NEWEST, Level.NEWEST, Level.NEWEST, Level.NEWEST};
     long firstIndex = 1;
     long baseIndex;
     private long trimIndex = Long.MAX_VALUE; // of the newest entry that trims
@@ -294,7 +297,16 @@ class FakeLog implements ReplicatedLog {
 
     @Override
     public long connectedMembers() {
-        return connectedMembers;
+        long byPosition = 0;
+        for (int i = 0; i < members.size(); i++) {
+            byPosition |= isConnected(members.get(i)) ? 1L << i : 0;
+        }
+        return byPosition;
+    }
+
+    @Override
+    public int membersVersion() {
+        return 31 * members.hashCode() + learner;
     }
 
     private boolean isConnected(final int member) {
@@ -303,7 +315,7 @@ class FakeLog implements ReplicatedLog {
 
     @Override
     public String clientAddress(final int member) {
-        return member >= 1 && member <= 3 ? "[::1]:" + (6500 + member) : null;
+        return members.contains(member) && member != withoutAddress ? "[::1]:" + (6500 + member) : null;
     }
 
     @Override
@@ -422,7 +434,7 @@ class FakeLog implements ReplicatedLog {
                 10,
                 11,
                 0,
-                List.of(member(1), member(2), member(3)));
+                members.stream().map(this::member).toList());
     }
 
     private NodeStatus.Member member(final int id) {
@@ -430,8 +442,8 @@ class FakeLog implements ReplicatedLog {
         return new NodeStatus.Member(
                 id,
                 "[::1]:" + (5500 + id),
-                clientAddress(id),
-                id == 1 ? role.toString() : leaderId == 0 ? "unknown" : known,
+                id == withoutAddress ? "" : clientAddress(id),
+                id == learner ? "learner" : id == 1 ? role.toString() : leaderId == 0 ? "unknown" : known,
                 isConnected(id),
                 role == RoleKind.LEADER ? 4 : NodeStatus.UNKNOWN,
                 id == 1 ? 0 : 17,

@@ -3,6 +3,7 @@ package io.quorumlog.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.status.NodeStatus;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
@@ -20,8 +21,10 @@ class StatusReportTest {
             durability:fsync
             cluster_id:00112233445566778899aabbccddeeff
             level:1
-            speaks:3
+            speaks:4
             level_rises_in_ms:82800000
+            membership_index:0
+            voters:3
             """;
     private static final String LOG = """
             # Log
@@ -52,7 +55,7 @@ class StatusReportTest {
             """;
     private static final String MEMBERS = """
             # Members
-            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=3
+            member_1:peer=[::1]:5501,client=[::1]:6501,connected=yes,match_index=4,last_contact_ms=0,speaks=4
             member_2:peer=[::1]:5502,client=[::1]:6502,connected=no,match_index=4,last_contact_ms=17,speaks=,tls=no
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;
@@ -137,5 +140,31 @@ class StatusReportTest {
     private static String bulk(final String lines) {
         final String text = lines.strip().replace("\n", "\r\n");
         return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    @Test
+    void learnerIsMarkedAndIsNoReplica() {
+        log.learner = 3;
+
+        client.line("STATUS members", "INFO replication");
+
+        assertEquals(
+                bulk(MEMBERS.replace("tls=yes", "tls=yes,role=learner"))
+                        + bulk(REPLICATION.replace("slaves:1", "slaves:0")),
+                client.replies());
+    }
+
+    @Test
+    void nodeThatIsMissingFromItsOwnMembersAnswers() {
+        log.follows(8, 3);
+        log.members = List.of(2);
+
+        client.line("INFO replication", "LEVEL");
+
+        assertEquals(
+                bulk("# Replication\nloading:0\nrole:slave\nmaster_host:\nmaster_port:0\n"
+                                + "master_link_status:down\nconnected_slaves:0\n")
+                        + "*2\r\n:1\r\n:" + log.speaks[0] + "\r\n",
+                client.replies());
     }
 }

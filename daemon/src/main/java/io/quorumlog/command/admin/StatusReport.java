@@ -167,7 +167,7 @@ final class StatusReport {
         line().append("# Replication");
         key("loading").append(0);
         if (status.role().equals(RoleKind.LEADER.toString())) {
-            final long others = status.members().stream()
+            final long others = status.advertised().stream()
                     .filter(member -> member.connected() && member.id() != status.nodeId())
                     .count();
             key("role").append("master");
@@ -175,8 +175,8 @@ final class StatusReport {
             return;
         }
         final Endpoint leader = Endpoint.of(status.leaderAddress());
-        final boolean isConnected =
-                status.leaderId() != 0 && status.member(status.leaderId()).connected();
+        final NodeStatus.Member master = status.member(status.leaderId());
+        final boolean isConnected = master != null && master.connected();
         key("role").append("slave");
         key("master_host").append(leader.host());
         key("master_port").append(leader.port());

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * SENTINEL and ROLE, with which Redis libraries discover the leader. To them, each member is both a Sentinel and the master
- * or a replica. Allocates.
+ * SENTINEL and ROLE, with which Redis libraries discover the leader. To them, each voter is both a Sentinel and the master
+ * or a replica. Learners are left out, because they may be far behind or have a wrong address. Allocates.
  */
 public final class SentinelCommands {
     /** The name by which libraries ask for the cluster. */
@@ -41,13 +41,19 @@ public final class SentinelCommands {
     public static Outcome sentinel(final Request request, final CommandContext context) {
         final ReplicatedLog log = context.log();
         if (asksForLeader(request)) {
-            if (log.reachableLeaderId() == 0 && log.nowNs() < context.leaderDeadlineNs()) {
+            if (leaderId(log) == 0 && log.nowNs() < context.leaderDeadlineNs()) {
                 return Outcome.AFTER_ELECTION;
             }
-            Subscriptions.of(context).onLeaderNamed(log.reachableLeaderId());
+            Subscriptions.of(context).onLeaderNamed(leaderId(log));
         }
         answer(request, log, context.replies());
         return Outcome.TAKEN;
+    }
+
+    /** The leader that clients can be sent to, or 0. A node that is joining may not know its address yet. */
+    private static int leaderId(final ReplicatedLog log) {
+        final int leaderId = log.reachableLeaderId();
+        return leaderId != 0 && log.clientAddress(leaderId) != null ? leaderId : 0;
     }
 
     private static boolean asksForLeader(final Request request) {
@@ -70,13 +76,13 @@ public final class SentinelCommands {
         } else if (isForAll) {
             masters(log, replies);
         } else if (isAddress) {
-            address(namesService(request) ? log.reachableLeaderId() : 0, log, replies);
+            address(namesService(request) ? leaderId(log) : 0, log, replies);
         } else if (!namesService(request)) {
             replies.error("ERR No such master with that name");
         } else if (isMaster) {
             master(log, replies);
         } else {
-            others(isReplicas, log.status(), log.reachableLeaderId(), replies);
+            others(isReplicas, log.status(), leaderId(log), replies);
         }
     }
 
@@ -98,33 +104,37 @@ public final class SentinelCommands {
 
     /** Answers an error if there is no leader: libraries then ask the next sentinel. */
     private static void master(final ReplicatedLog log, final Replies replies) {
-        final int leaderId = log.reachableLeaderId();
-        if (leaderId == 0) {
+        final NodeStatus status = log.status();
+        final NodeStatus.Member leader = status.member(leaderId(log));
+        if (leader == null) {
             replies.error("IDONTKNOW no leader is currently known; ask another member");
         } else {
-            describe(masterFields(log.status(), leaderId), replies);
+            describe(masterFields(status, leader), replies);
         }
     }
 
     /** Answers an empty list if there is no leader: an error here would end a library's search. */
     private static void masters(final ReplicatedLog log, final Replies replies) {
-        final int leaderId = log.reachableLeaderId();
-        replies.arrayHeader(leaderId == 0 ? 0 : 1);
-        if (leaderId != 0) {
-            describe(masterFields(log.status(), leaderId), replies);
+        final NodeStatus status = log.status();
+        final NodeStatus.Member leader = status.member(leaderId(log));
+        replies.arrayHeader(leader == null ? 0 : 1);
+        if (leader != null) {
+            describe(masterFields(status, leader), replies);
         }
     }
 
-    /** The slaves, which are all but the leader, or the sentinels, which are all but this node. */
+    /** The slaves, which are all voters but the leader, or the sentinels, which are all but this node. */
     private static void others(
             final boolean slaves, final NodeStatus status, final int leaderId, final Replies replies) {
-        final int left = slaves ? leaderId : status.nodeId();
-        final List<NodeStatus.Member> others =
-                status.members().stream().filter(member -> member.id() != left).toList();
+        final List<NodeStatus.Member> others = allBut(slaves ? leaderId : status.nodeId(), status);
         replies.arrayHeader(others.size());
         for (final NodeStatus.Member member : others) {
             describe(slaves ? slaveFields(status, member, leaderId) : sentinelFields(status, member), replies);
         }
+    }
+
+    private static List<NodeStatus.Member> allBut(final int id, final NodeStatus status) {
+        return status.advertised().stream().filter(member -> member.id() != id).toList();
     }
 
     private static void describe(final Map<String, String> fields, final Replies replies) {
@@ -137,22 +147,22 @@ public final class SentinelCommands {
 
     // The fields: those that libraries read, and some for operators.
 
-    private static Map<String, String> masterFields(final NodeStatus status, final int leaderId) {
-        final Map<String, String> fields = fields(SERVICE, status, status.member(leaderId), "master");
-        final int others = status.members().size() - 1;
+    private static Map<String, String> masterFields(final NodeStatus status, final NodeStatus.Member leader) {
+        final Map<String, String> fields = fields(SERVICE, status, leader, "master");
         fields.put("role-reported", "master");
         fields.put("config-epoch", Long.toString(status.term()));
-        fields.put("num-slaves", Integer.toString(others));
-        fields.put("num-other-sentinels", Integer.toString(others));
-        fields.put("quorum", Integer.toString(Quorum.majority(status.members().size())));
+        fields.put("num-slaves", Integer.toString(allBut(leader.id(), status).size()));
+        fields.put(
+                "num-other-sentinels",
+                Integer.toString(allBut(status.nodeId(), status).size()));
+        fields.put("quorum", Integer.toString(Quorum.majority(status.voters())));
         return fields;
     }
 
     private static Map<String, String> slaveFields(
             final NodeStatus status, final NodeStatus.Member member, final int leaderId) {
-        final Map<String, String> fields = fields(hostAndPort(member), status, member, "slave");
-        final Endpoint leader =
-                Endpoint.of(leaderId == 0 ? null : status.member(leaderId).clientAddress());
+        final Map<String, String> fields = fields(hostAndPort(member.clientAddress()), status, member, "slave");
+        final Endpoint leader = Endpoint.of(leaderId == 0 ? null : status.leaderAddress());
         fields.put("role-reported", "slave");
         fields.put("master-link-status", leaderId != 0 && member.connected() ? "ok" : "err");
         fields.put("master-host", leader.host());
@@ -162,7 +172,7 @@ public final class SentinelCommands {
     }
 
     private static Map<String, String> sentinelFields(final NodeStatus status, final NodeStatus.Member member) {
-        return fields(hostAndPort(member), status, member, "sentinel");
+        return fields(hostAndPort(member.clientAddress()), status, member, "sentinel");
     }
 
     private static Map<String, String> fields(
@@ -184,8 +194,8 @@ public final class SentinelCommands {
     }
 
     /** The name of a slave in messages and lists. */
-    static String hostAndPort(final NodeStatus.Member member) {
-        final Endpoint place = Endpoint.of(member.clientAddress());
+    static String hostAndPort(final String address) {
+        final Endpoint place = Endpoint.of(address);
         return place.host() + ':' + place.port();
     }
 
@@ -199,7 +209,7 @@ public final class SentinelCommands {
             leaderRole(status, replies);
             return Outcome.TAKEN;
         }
-        final int leaderId = log.reachableLeaderId();
+        final int leaderId = leaderId(log);
         final Endpoint leader = Endpoint.of(leaderId == 0 ? null : log.clientAddress(leaderId));
         replies.arrayHeader(5);
         replies.bulk("slave");
@@ -211,8 +221,8 @@ public final class SentinelCommands {
     }
 
     private static void leaderRole(final NodeStatus status, final Replies replies) {
-        final List<NodeStatus.Member> connected = status.members().stream()
-                .filter(member -> member.connected() && member.id() != status.nodeId())
+        final List<NodeStatus.Member> connected = allBut(status.nodeId(), status).stream()
+                .filter(NodeStatus.Member::connected)
                 .toList();
         replies.arrayHeader(3);
         replies.bulk("master");

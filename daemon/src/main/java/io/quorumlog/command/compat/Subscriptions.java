@@ -11,12 +11,14 @@ import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a connection has subscribed to: a Sentinel's messages of changes among the members, {@code +switch-master},
- * {@code +slave}, {@code +sdown} and {@code -sdown}; all other channels stay silent.
+ * {@code +slave}, {@code +sentinel}, {@code +sdown} and {@code -sdown}; all other channels stay silent.
  *
  * <p>No message is kept for a client that does not read. When there is room, the client is told the difference between
  * the present state and what it was told last. So it may miss changes that were undone in between, but never the
@@ -41,15 +43,21 @@ public final class Subscriptions {
 
     private static final byte[] SWITCH_MASTER = ascii("+switch-master");
     private static final byte[] SLAVE = ascii("+slave");
+    private static final byte[] SENTINEL = ascii("+sentinel");
     private static final byte[] DOWN = ascii("+sdown");
     private static final byte[] UP = ascii("-sdown");
 
     private final List<byte[]> channels = new ArrayList<>(0);
     private final List<byte[]> patterns = new ArrayList<>(0);
-    /** The leader that the client was told of last; 0 if none. */
-    private int toldLeaderId;
+    /** The address of the leader that the client was told of last; null if none. */
+    private @Nullable String toldLeader;
+    /** By address, as libraries know them: the voters that the client was told of, and whether each was connected. */
+    private Map<String, Boolean> toldVoters = Map.of();
 
-    private long toldConnected;
+    // These show without allocation that there is nothing to tell.
+    private int seenLeaderId;
+    private long seenConnected;
+    private int seenVersion;
 
     private final CommandContext context;
 
@@ -68,7 +76,7 @@ public final class Subscriptions {
     /** Notes the leader that was named to the client. That is the one that it knows when it subscribes. */
     void onLeaderNamed(final int leaderId) {
         if (isEmpty()) {
-            toldLeaderId = leaderId;
+            toldLeader = leaderId == 0 ? null : context.log().clientAddress(leaderId);
         }
     }
 
@@ -84,8 +92,9 @@ public final class Subscriptions {
             return context.fail(refusal);
         }
         if (adds && isEmpty()) {
-            toldLeaderId = toldLeaderId == 0 ? context.node().lastLeaderId() : toldLeaderId;
-            toldConnected = context.log().connectedMembers();
+            toldLeader = toldLeader == null ? context.node().lastLeaderAddress() : toldLeader;
+            toldVoters = voters();
+            seenLeaderId = 0;
         }
         final String word = command.lowerCaseName();
         if (request.argumentCount() == 1) {
@@ -142,40 +151,66 @@ public final class Subscriptions {
     /** Sends a message for each change. Call it only between replies. */
     public void publishChanges() {
         final ReplicatedLog log = context.log();
-        final Replies replies = context.replies();
         final int leaderId = log.reachableLeaderId();
         final long connected = log.connectedMembers();
-        if (isEmpty() || leaderId == 0 || (leaderId == toldLeaderId && connected == toldConnected)) {
+        final int version = log.membersVersion();
+        if (isEmpty()
+                || leaderId == 0
+                || (leaderId == seenLeaderId && connected == seenConnected && version == seenVersion)) {
             return;
         }
-        final NodeStatus status = log.status();
-        final Endpoint leader = Endpoint.of(status.member(leaderId).clientAddress());
-        final String master = SentinelCommands.SERVICE + ' ' + leader;
-        if (toldLeaderId != 0 && toldLeaderId != leaderId) {
-            final NodeStatus.Member old = status.member(toldLeaderId);
-            final String both = Endpoint.of(old.clientAddress()) + " " + leader;
-            publish(SWITCH_MASTER, SentinelCommands.SERVICE + ' ' + both, replies);
-            publish(SLAVE, slave(old, master), replies);
+        seenLeaderId = leaderId;
+        seenConnected = connected;
+        seenVersion = version;
+        final String leader = log.clientAddress(leaderId);
+        if (leader != null) {
+            publishDifferences(leader, voters());
         }
-        for (int i = 0; i < status.members().size(); i++) {
-            final long bit = 1L << i;
-            if (((connected ^ toldConnected) & bit) != 0) {
-                publish(
-                        (connected & bit) == 0 ? DOWN : UP,
-                        slave(status.members().get(i), master),
-                        replies);
+    }
+
+    private void publishDifferences(final String leader, final Map<String, Boolean> voters) {
+        if (toldLeader != null && !toldLeader.equals(leader)) {
+            publish(
+                    SWITCH_MASTER,
+                    SentinelCommands.SERVICE + ' ' + Endpoint.of(toldLeader) + ' ' + Endpoint.of(leader));
+            // Some libraries miss +switch-master, so the previous leader is mentioned even if it was removed.
+            publish(voters.containsKey(toldLeader) ? SLAVE : DOWN, describe("slave", toldLeader, leader));
+        }
+        toldVoters.forEach((address, wasConnected) -> {
+            if (wasConnected && !voters.containsKey(address) && !address.equals(toldLeader)) {
+                publish(DOWN, describe("slave", address, leader));
             }
+        });
+        voters.forEach((address, isConnected) -> {
+            if (!toldVoters.containsKey(address)) {
+                if (!address.equals(leader)) {
+                    publish(SLAVE, describe("slave", address, leader));
+                }
+                publish(SENTINEL, describe("sentinel", address, leader));
+            }
+            if (!isConnected.equals(toldVoters.getOrDefault(address, true))) {
+                publish(isConnected ? UP : DOWN, describe("slave", address, leader));
+            }
+        });
+        toldLeader = leader;
+        toldVoters = voters;
+    }
+
+    private Map<String, Boolean> voters() {
+        final Map<String, Boolean> voters = new LinkedHashMap<>();
+        for (final NodeStatus.Member member : context.log().status().advertised()) {
+            voters.put(member.clientAddress(), member.connected());
         }
-        toldLeaderId = leaderId;
-        toldConnected = connected;
+        return voters;
     }
 
-    private static String slave(final NodeStatus.Member member, final String master) {
-        return "slave " + SentinelCommands.hostAndPort(member) + ' ' + Endpoint.of(member.clientAddress()) + " @ "
-                + master;
+    private static String describe(final String kind, final String address, final String leader) {
+        return kind + ' ' + SentinelCommands.hostAndPort(address) + ' ' + Endpoint.of(address) + " @ "
+                + SentinelCommands.SERVICE + ' ' + Endpoint.of(leader);
     }
 
-    private void publish(final byte[] channel, final String message, final Replies replies) {
+    private void publish(final byte[] channel, final String message) {
+        final Replies replies = context.replies();
         if (channels.stream().anyMatch(name -> Arrays.equals(name, channel))) {
             replies.pushHeader(3);
             replies.bulk("message");

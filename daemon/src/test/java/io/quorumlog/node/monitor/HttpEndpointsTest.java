@@ -8,6 +8,7 @@ import io.quorumlog.net.HttpPort;
 import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +27,21 @@ class HttpEndpointsTest {
             """)
     void memberIsReadyWhileItHearsALeaderAndCounts(
             final int leaderId, final long contactMs, final boolean isBlank, final String expected) {
+        assertEquals(expected, ready(leaderId, contactMs, isBlank, true, "follower"));
+    }
+
+    @Test
+    void learnerIsReadyOnceItHasCaughtUp() {
+        assertEquals("503 catching up", ready(2, 0, false, false, "learner"));
+        assertEquals("200 ready", ready(2, 0, false, true, "learner"));
+    }
+
+    private static String ready(
+            final int leaderId,
+            final long contactMs,
+            final boolean isBlank,
+            final boolean isCaughtUp,
+            final String role) {
         final NodeStatus status = new NodeStatus(
                 "1",
                 1,
@@ -52,12 +68,12 @@ class HttpEndpointsTest {
                 0,
                 0,
                 0,
-                List.of());
+                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0)));
         final Figures figures = new Figures(
-                new ReplicaFigures(status, isBlank, true, new long[0], 0, new long[0], null, null), null, 0);
+                new ReplicaFigures(status, isBlank, isCaughtUp, new long[0], 0, new long[0], null, null), null, 0);
 
         final HttpPort.Reply reply = new HttpEndpoints(null, ELECTION_TIMEOUT_MS).ready(figures);
 
-        assertEquals(expected, reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip());
+        return reply.status() + " " + new String(reply.body(), StandardCharsets.UTF_8).strip();
     }
 }
