@@ -356,3 +356,119 @@ tests:
               instance: node2:7500
             exp_annotations:
               summary: The disk of node2:7500 is nearly full or will fill within four hours; a full disk stops the node
+
+  - name: A blank learner is far behind for 40 minutes, and a voter fails after 10
+    interval: 1m
+    input_series:
+      - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
+        values: "1x50"
+      - series: quorumlog_members{job="quorumlog", instance="node1:7500"}
+        values: "4x50"
+      - series: quorumlog_members_connected{job="quorumlog", instance="node1:7500"}
+        values: "4x9 3x40"
+      - series: quorumlog_voters{job="quorumlog", instance="node1:7500"}
+        values: "3x39 4x10"
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node1:7500"}
+        values: "3x9 2x29 3x10"
+      - series: quorumlog_blank{job="quorumlog", instance="node1:7500"}
+        values: "0x50"
+      - series: quorumlog_learner{job="quorumlog", instance="node1:7500"}
+        values: "0x50"
+      - series: quorumlog_blank{job="quorumlog", instance="node4:7500"}
+        values: "1x19 0x30"
+      - series: quorumlog_learner{job="quorumlog", instance="node4:7500"}
+        values: "1x39 0x10"
+      - series: quorumlog_commit_index{job="quorumlog", instance="node1:7500"}
+        values: "1000000x50"
+      - series: quorumlog_peer_match_index{job="quorumlog", instance="node1:7500", peer="4"}
+        values: "0x39 1000000x10"
+      - series: quorumlog_peer_connected{job="quorumlog", instance="node1:7500", peer="4"}
+        values: "1x50"
+      - series: quorumlog_peer_learner{job="quorumlog", instance="node1:7500", peer="4"}
+        values: "1x39 0x10"
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: QuorumlogNoFailureLeft
+      - eval_time: 9m
+        alertname: QuorumlogMemberBehind
+      - eval_time: 16m
+        alertname: QuorumlogNoFailureLeft
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              instance: node1:7500
+              job: quorumlog
+            exp_annotations:
+              summary: quorumlog will stop accepting appends if one more member fails
+      - eval_time: 29m
+        alertname: QuorumlogLearnerNotPromoted
+      - eval_time: 31m
+        alertname: QuorumlogLearnerNotPromoted
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              peer: "4"
+              job: quorumlog
+            exp_annotations:
+              summary: Learner 4 of quorumlog has not become a voter
+      - eval_time: 41m
+        alertname: QuorumlogLearnerNotPromoted
+
+  - name: A cluster has two voters for 40 minutes
+    interval: 1m
+    input_series:
+      - series: quorumlog_role{job="quorumlog", instance="node1:7500", role="leader"}
+        values: "1x50"
+      - series: quorumlog_members{job="quorumlog", instance="node1:7500"}
+        values: "3x50"
+      - series: quorumlog_voters{job="quorumlog", instance="node1:7500"}
+        values: "2x39 3x10"
+      - series: quorumlog_voters_connected{job="quorumlog", instance="node1:7500"}
+        values: "2x39 3x10"
+      - series: quorumlog_blank{job="quorumlog", instance="node1:7500"}
+        values: "0x50"
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: QuorumlogTwoVoters
+      - eval_time: 29m
+        alertname: QuorumlogNoFailureLeft
+      - eval_time: 31m
+        alertname: QuorumlogTwoVoters
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+            exp_annotations:
+              summary: quorumlog has two voters and tolerates no failure
+      - eval_time: 41m
+        alertname: QuorumlogTwoVoters
+
+  - name: Member 2 is removed, and member 4 fails at the address of the removed member 3
+    interval: 1m
+    input_series:
+      - series: quorumlog_membership_index{job="quorumlog", instance="node1:7500"}
+        values: "0x1 7x18"
+      - series: quorumlog_peer_connected{job="quorumlog", instance="node1:7500", peer="2"}
+        values: "1x4 stale"
+      - series: quorumlog_peer_connected{job="quorumlog", instance="node1:7500", peer="4"}
+        values: "_x2 1x2 0x15"
+      - series: up{job="quorumlog", instance="node2:7500"}
+        values: "1x4 0x15"
+      - series: quorumlog_node_info{job="quorumlog", instance="node2:7500", node_id="2"}
+        values: "1x4 stale"
+      - series: up{job="quorumlog", instance="node3:7500"}
+        values: "1x4 0x15"
+      - series: quorumlog_node_info{job="quorumlog", instance="node3:7500", node_id="3"}
+        values: "1x1 stale"
+      - series: quorumlog_node_info{job="quorumlog", instance="node3:7500", node_id="4"}
+        values: "_x2 1x2 stale"
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorumlogMemberDown
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: node3:7500
+              job: quorumlog
+            exp_annotations:
+              summary: node3:7500 is not responding

@@ -36,7 +36,19 @@ groups:
           summary: "Prometheus finds no members of {{ or $labels.job \"any quorumlog cluster\" }}"
 
       - alert: QuorumlogMemberDown
-        expr: up{job=~"quorumlog.*"} == 0
+        # A target is exempt if members have changed, and no running node lists an ID that it had within the last day.
+        expr: |
+          up{job=~"quorumlog.*"} == 0
+          unless on (job, instance) (
+              last_over_time(quorumlog_node_info[1d])
+            and on (job)
+              quorumlog_membership_index > 0
+            unless on (job, instance) (
+                last_over_time(quorumlog_node_info[1d])
+              and on (job, node_id)
+                label_replace(quorumlog_peer_connected, "node_id", "$1", "peer", "(.*)")
+            )
+          )
         for: 1m
         labels:
           severity: warning
@@ -52,20 +64,44 @@ groups:
           summary: "{{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}"
 
       - alert: QuorumlogNoFailureLeft
-        # This is the leader's view. A blank member counts as failed until it has caught up.
+        # This is the leader's view. A blank member counts as failed until it has caught up, and learners don't count.
+        # The operands after "or" are for versions that have no learners.
         expr: |
           (
-              quorumlog_members_connected
-            - on (job) group_left () sum by (job) (quorumlog_blank)
-            - floor(quorumlog_members / 2)
+              (quorumlog_voters_connected or quorumlog_members_connected)
+            - on (job) group_left () sum by (job) (quorumlog_blank * (1 - quorumlog_learner) or quorumlog_blank)
+            - floor((quorumlog_voters or quorumlog_members) / 2)
           ) <= 1
           and on (job, instance) quorumlog_role{role="leader"} == 1
-          and on (job, instance) quorumlog_members > 1
+          and on (job, instance) (quorumlog_voters or quorumlog_members) > 2
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} will stop accepting appends if one more member fails"
+
+      - alert: QuorumlogTwoVoters
+        # A cluster passes through two voters while it grows from one to three, so only a lasting state is reported.
+        expr: |
+          max by (job) (
+            (quorumlog_voters or quorumlog_members) and on (job, instance) quorumlog_role{role="leader"} == 1
+          ) == 2
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has two voters and tolerates no failure"
+
+      - alert: QuorumlogLearnerNotPromoted
+        expr: |
+          max by (job, peer) (
+            quorumlog_peer_learner and on (job, instance) quorumlog_role{role="leader"} == 1
+          ) == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Learner {{ $labels.peer }} of {{ $labels.job }} has not become a voter"
 
       - alert: QuorumlogManyElections
         expr: sum by (job) (increase(quorumlog_elections_total[10m])) > 3
@@ -104,7 +140,7 @@ groups:
               quorumlog_commit_index
             - on (job, instance) group_right () quorumlog_peer_match_index
           ) > 1e5
-          and on (job, instance, peer) quorumlog_peer_connected == 1
+          and on (job, instance, peer) quorumlog_peer_connected == 1 unless quorumlog_peer_learner == 1
         for: 5m
         labels:
           severity: warning
