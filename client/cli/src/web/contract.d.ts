@@ -3,6 +3,8 @@
 interface AnsweringMember {
     id: number;
     address: string;
+    /** It replicates the log, but does not vote yet. */
+    learner?: true;
     answers: true;
     role: 'leader' | 'follower' | 'candidate' | 'pre-candidate';
     term: number;
@@ -22,6 +24,7 @@ interface SilentMember {
     /** Null while no member has answered yet: then only the addresses are known. */
     id: number | null;
     address: string;
+    learner?: true;
     answers: false;
     problem: string;
     silentMs: number;

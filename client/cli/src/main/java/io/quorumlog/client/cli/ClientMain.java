@@ -82,7 +82,12 @@ public final class ClientMain {
             AccessOptions access = access(options);
             try (QuorumLogClient client = client(options, access)) {
                 if (web != null) {
-                    web.run(client, access.access(), options, output);
+                    web.run(
+                            client,
+                            servers -> client(String.join(",", servers), options, access),
+                            access.access(),
+                            options,
+                            output);
                     return 0;
                 }
                 boolean done = run(client, options, words, output);
@@ -138,27 +143,31 @@ public final class ClientMain {
     }
 
     private static QuorumLogClient client(Options options, AccessOptions access) throws Options.Ends {
-        QuorumLogClient.Builder builder = QuorumLogClient.builder().servers(options.servers());
         try {
-            if (options.writer() != null) {
-                builder.writer(options.writer());
-            }
-            if (access.user() != null) {
-                builder.user(access.user(), access.password());
-            } else if (access.password() != null) {
-                builder.password(access.password());
-            }
-            TlsFiles files = access.tlsFiles();
-            if (files != null) {
-                builder.tlsCa(files.ca()).tlsCertificate(files.cert(), files.key());
-            }
-            builder.tls(access.tls());
-            return options.timeout() == null
-                    ? builder.idleTimeout(QuorumLogClient.DEFAULT_TIMEOUT).build()
-                    : builder.timeout(options.timeout()).build();
+            return client(options.servers(), options, access);
         } catch (IllegalArgumentException e) {
             throw Options.wrong(e.getMessage());
         }
+    }
+
+    private static QuorumLogClient client(String servers, Options options, AccessOptions access) {
+        QuorumLogClient.Builder builder = QuorumLogClient.builder().servers(servers);
+        if (options.writer() != null) {
+            builder.writer(options.writer());
+        }
+        if (access.user() != null) {
+            builder.user(access.user(), access.password());
+        } else if (access.password() != null) {
+            builder.password(access.password());
+        }
+        TlsFiles files = access.tlsFiles();
+        if (files != null) {
+            builder.tlsCa(files.ca()).tlsCertificate(files.cert(), files.key());
+        }
+        builder.tls(access.tls());
+        return options.timeout() == null
+                ? builder.idleTimeout(QuorumLogClient.DEFAULT_TIMEOUT).build()
+                : builder.timeout(options.timeout()).build();
     }
 
     private int end(Options.Ends end, Output output) {

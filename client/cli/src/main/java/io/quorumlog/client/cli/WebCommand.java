@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -71,13 +72,19 @@ final class WebCommand {
      *
      * @throws Options.Ends if it can't listen.
      */
-    void run(QuorumLogClient client, Access access, Options options, Output output) throws Options.Ends {
+    void run(
+            QuorumLogClient client,
+            Function<List<String>, QuorumLogClient> clients,
+            Access access,
+            Options options,
+            Output output)
+            throws Options.Ends {
         List<String> servers =
                 Arrays.stream(options.servers().split(",")).map(String::strip).toList();
         String scripts = System.getProperty("quorumlog.scripts");
         WebConsole.Settings settings =
                 new WebConsole.Settings(address, names, servers, access, scripts == null ? null : Path.of(scripts));
-        try (WebConsole console = new WebConsole(settings, client)) {
+        try (WebConsole console = new WebConsole(settings, client, clients)) {
             output.line("The console: " + console.url() + "  (press Ctrl+C to stop)");
             output.flush();
             new CountDownLatch(1).await();

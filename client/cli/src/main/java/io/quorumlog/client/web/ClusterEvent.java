@@ -56,6 +56,9 @@ final class ClusterEvent {
                     object.writeNumberField("id", row.id());
                 }
                 object.writeStringField("address", row.address());
+                if (row.isLearner()) {
+                    object.writeBooleanField("learner", true);
+                }
                 object.writeBooleanField("answers", row.answers());
                 if (row.answers()) {
                     answer(object, row.state(), nowMs);

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * Knows how the cluster is, for all open pages together. It begins with the given servers, and finds the other members
  * by what those say. Each address has a thread of its own, a {@link MemberWatch}.
  *
- * <p>Nothing is asked before a page is open. While one is, the members are asked four times a second, and for an hour
- * after that once a second: who opens the page after an incident wants to see the incident.
+ * <p>While a page is open, the members are asked four times a second, and for an hour after that once a second: who
+ * opens the page after an incident wants to see the incident. At other times they are asked twice a minute, so that the
+ * console still finds the cluster after all members were replaced.
  */
 final class ClusterWatch implements AutoCloseable {
     static final long NEVER = -1;
@@ -26,6 +27,8 @@ final class ClusterWatch implements AutoCloseable {
     private static final long FULL_MS = 1000;
     private static final long AFTERWARDS_MS = TimeUnit.HOURS.toMillis(1);
     private static final long RESTS = 0;
+    private static final long IDLE_MS = 30_000;
+    private static final int MOST_HISTORIES = 16;
 
     /** What the thread of a member does next. */
     enum Turn {
@@ -45,7 +48,7 @@ final class ClusterWatch implements AutoCloseable {
      * @param id 0 while it is not known.
      * @param state null while the node has not been asked.
      */
-    record Row(int id, String address, MemberWatch.State state) {
+    record Row(int id, String address, boolean isLearner, MemberWatch.State state) {
         boolean answers() {
             return state != null && state.answers();
         }
@@ -55,7 +58,8 @@ final class ClusterWatch implements AutoCloseable {
     private final Access access;
     private final List<MemberWatch> given;
     private final List<MemberWatch> learned = new ArrayList<>();
-    private Map<Integer, String> members = Map.of(); // addresses by id, as a member said last
+    private final long idleMs;
+    private Status membership = new Status(Map.of()); // the reply that lists the current members
     private String clusterId = "";
     private final Map<Integer, MemberWatch> watches = new TreeMap<>(); // of the members, by id
     private final Map<String, EventHistory> histories = new TreeMap<>(); // by cluster and member
@@ -66,7 +70,13 @@ final class ClusterWatch implements AutoCloseable {
 
     /** @param servers {@code host:port} each. */
     ClusterWatch(List<String> servers, Access access) {
+        this(servers, access, IDLE_MS);
+    }
+
+    /** @param idleMs how often the members are asked while nobody looks. */
+    ClusterWatch(List<String> servers, Access access, long idleMs) {
         this.access = access;
+        this.idleMs = idleMs;
         given = servers.stream()
                 .map(address -> new MemberWatch(this, address, access))
                 .toList();
@@ -159,6 +169,7 @@ final class ClusterWatch implements AutoCloseable {
      * @param last what its thread has just done.
      */
     synchronized Turn awaitTurn(MemberWatch member, Turn last) throws InterruptedException {
+        long idleUntilMs = (nowMs() / idleMs + 1) * idleMs;
         while (!closed && !member.isClosed()) {
             long nowMs = nowMs();
             long intervalMs = intervalMs(pages, lastPageMs, nowMs);
@@ -167,7 +178,10 @@ final class ClusterWatch implements AutoCloseable {
                 if (last != Turn.REST) {
                     return Turn.REST;
                 }
-                wait();
+                if (nowMs >= idleUntilMs) {
+                    return Turn.FULL;
+                }
+                wait(idleUntilMs - nowMs);
                 continue;
             }
             long askedMs = member.askedMs();
@@ -194,19 +208,20 @@ final class ClusterWatch implements AutoCloseable {
                 .filter(id -> !id.isEmpty())
                 .findFirst()
                 .orElse(clusterId);
-        members = all().map(ClusterWatch::answer)
+        membership = all().map(ClusterWatch::answer)
                 .flatMap(Optional::stream)
                 .filter(this::isOurs)
+                .filter(status -> !isOutdated(status))
                 .max(Comparator.comparingLong((Status status) -> status.number("term"))
-                        .thenComparingLong(status -> status.number("commit_index")))
-                .map(Status::members)
-                .filter(named -> !named.isEmpty())
-                .orElse(members);
+                        .thenComparingLong(status -> status.number("commit_index"))
+                        .thenComparingLong(status -> status.number("membership_index")))
+                .filter(status -> !status.members().isEmpty())
+                .orElse(membership);
         watches.clear();
         Set<MemberWatch> needed = new HashSet<>();
-        members.forEach((id, address) -> {
+        membership.members().forEach((id, address) -> {
             Optional<MemberWatch> known = known(id);
-            if (known.isEmpty() || !known.get().state().answers()) {
+            if (known.flatMap(ClusterWatch::answer).isEmpty()) {
                 needed.add(at(address)); // the member may have moved there
             }
             watches.put(id, known.orElseGet(() -> at(address)));
@@ -218,12 +233,22 @@ final class ClusterWatch implements AutoCloseable {
     }
 
     /**
+     * Whether a node lists earlier members than those already known, as one does that missed its removal. The leader is
+     * always believed, because a change may be superseded before it is committed.
+     */
+    private boolean isOutdated(Status status) {
+        return status.number("membership_index") < membership.number("membership_index")
+                && !status.text("role").equals("leader")
+                && isOurs(membership);
+    }
+
+    /**
      * Where the member has answered. A given server goes before the address that the others name: in a container, that
      * one may lead nowhere.
      */
     private Optional<MemberWatch> known(int id) {
         return all().filter(watch -> isMember(watch, id))
-                .max(Comparator.comparing((MemberWatch watch) -> watch.state().answers())
+                .max(Comparator.comparing((MemberWatch watch) -> answer(watch).isPresent())
                         .thenComparing(given::contains));
     }
 
@@ -262,12 +287,16 @@ final class ClusterWatch implements AutoCloseable {
     synchronized List<Row> rows() {
         if (watches.isEmpty()) {
             return given.stream()
-                    .map(watch -> new Row(answer(watch).map(Status::id).orElse(0), watch.address(), watch.state()))
+                    .map(watch ->
+                            new Row(answer(watch).map(Status::id).orElse(0), watch.address(), false, watch.state()))
                     .toList();
         }
         return watches.entrySet().stream()
                 .map(member -> new Row(
-                        member.getKey(), members.get(member.getKey()), stateOf(member.getKey(), member.getValue())))
+                        member.getKey(),
+                        membership.members().get(member.getKey()),
+                        membership.isLearner(member.getKey()),
+                        stateOf(member.getKey(), member.getValue())))
                 .toList();
     }
 
@@ -305,6 +334,11 @@ final class ClusterWatch implements AutoCloseable {
 
     /** Where to keep what a node tells by EVENTS, by whichever address it is reached. */
     synchronized EventHistory history(Status node) {
+        if (histories.size() > MOST_HISTORIES) {
+            List<String> current =
+                    watches.keySet().stream().map(id -> clusterId + " " + id).toList();
+            histories.keySet().retainAll(current);
+        }
         return histories.computeIfAbsent(node.text("cluster_id") + " " + node.id(), name -> new EventHistory());
     }
 
@@ -321,6 +355,14 @@ final class ClusterWatch implements AutoCloseable {
         Map<Integer, String> addresses = new TreeMap<>();
         watches.forEach((id, watch) -> addresses.put(id, watch.address()));
         return addresses;
+    }
+
+    /** The addresses at which members respond. */
+    synchronized List<String> responding() {
+        return watches.entrySet().stream()
+                .filter(member -> answer(member.getValue()).isPresent() && isMember(member.getValue(), member.getKey()))
+                .map(member -> member.getValue().address())
+                .toList();
     }
 
     /** The cluster's id; empty while no member has named it. */

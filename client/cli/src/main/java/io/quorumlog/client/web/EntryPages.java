@@ -6,6 +6,7 @@ import io.quorumlog.client.TrimmedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** Reads windows of the log: never more at once than a node's largest reply, and of each entry it keeps the head. */
 final class EntryPages {
@@ -14,9 +15,9 @@ final class EntryPages {
 
     private static final long FIRST_INDEX = 1;
 
-    private final QuorumLogClient client;
+    private final Supplier<QuorumLogClient> client;
 
-    EntryPages(QuorumLogClient client) {
+    EntryPages(Supplier<QuorumLogClient> client) {
         this.client = client;
     }
 
@@ -50,7 +51,7 @@ final class EntryPages {
             long high = Math.max(begin, lastIndex() + 1); // the first late one is not behind it
             while (low < high) {
                 long middle = low + (high - low) / 2;
-                List<Entry> next = client.read(middle, 1);
+                List<Entry> next = client.get().read(middle, 1);
                 if (next.isEmpty() || next.get(0).timestampMs() >= timestampMs) {
                     high = middle;
                 } else {
@@ -63,7 +64,7 @@ final class EntryPages {
 
     /** The last index that a node knows to be taken by a client's entry. */
     long lastIndex() {
-        return Long.parseLong(client.status().getOrDefault("last_client_index", "0"));
+        return Long.parseLong(client.get().status().getOrDefault("last_client_index", "0"));
     }
 
     /**
@@ -111,7 +112,7 @@ final class EntryPages {
 
     /** The index behind the first entry in {@code [from, end)}; {@code none} if there is none. */
     private long behindFirst(long from, long end, long none) {
-        List<Entry> next = client.read(from, 1);
+        List<Entry> next = client.get().read(from, 1);
         return next.isEmpty() || next.get(0).index() >= end ? none : next.get(0).index() + 1;
     }
 
@@ -120,7 +121,7 @@ final class EntryPages {
         long next = from;
         while (next < end && found.size() < count) {
             int wanted = (int) Math.min(MOST, Math.min(end - next, count - found.size()));
-            List<Entry> entries = client.read(next, wanted);
+            List<Entry> entries = client.get().read(next, wanted);
             if (entries.isEmpty()) {
                 break;
             }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,7 +24,7 @@ final class Routes {
     private static final Pattern NODE = Pattern.compile("/nodes/([1-9])/(kill|pause|resume|restart)");
 
     private final RequestGuard guard;
-    private final QuorumLogClient client;
+    private final Supplier<QuorumLogClient> client;
     private final ClusterWatch cluster;
     private final NewestEntries newest;
     private final Figures figures;
@@ -35,7 +36,7 @@ final class Routes {
     /** @param demo null if there is none. */
     Routes(
             RequestGuard guard,
-            QuorumLogClient client,
+            Supplier<QuorumLogClient> client,
             ClusterWatch cluster,
             NewestEntries newest,
             Figures figures,
@@ -73,7 +74,7 @@ final class Routes {
             case "GET /search" -> search(request);
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
-                client.transfer((int) request.number("to", 1, MOST_MEMBERS));
+                client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));
                 request.answer(json -> {});
             }
             default -> others(request);
@@ -127,7 +128,7 @@ final class Routes {
     }
 
     private void payload(Request request, long index) throws IOException, Refusal {
-        List<Entry> found = client.read(index, 1);
+        List<Entry> found = client.get().read(index, 1);
         if (found.isEmpty() || found.get(0).index() != index) {
             throw new Refusal(404, "there is no entry " + index);
         }
@@ -142,7 +143,7 @@ final class Routes {
         }
         long after = request.number("after", 0, Long.MAX_VALUE, 0);
         long before = request.has("before") ? request.number("before", 0, Long.MAX_VALUE) : pages.lastIndex() + 1;
-        new EntrySearch(client, text, SEARCH_MS, new SearchAnswer(request)).run(before, after);
+        new EntrySearch(client.get(), text, SEARCH_MS, new SearchAnswer(request)).run(before, after);
     }
 
     private void append(Request request) throws IOException, Refusal {
@@ -150,7 +151,7 @@ final class Routes {
         boolean isPlain = !request.has("last");
         long last = request.number("last", 0, Long.MAX_VALUE, 0);
         long beganNs = System.nanoTime();
-        long index = isPlain ? client.append(payload) : client.appendIf(last, payload);
+        long index = isPlain ? client.get().append(payload) : client.get().appendIf(last, payload);
         long tookNs = System.nanoTime() - beganNs;
         newest.onAppended(index);
         request.answer(json -> {

@@ -1,5 +1,6 @@
 package io.quorumlog.client.web;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -45,6 +46,10 @@ final class Status {
 
     int id() {
         return (int) number("node_id");
+    }
+
+    boolean isLearner(int member) {
+        return List.of(text("member_" + member).split(",", -1)).contains("role=learner");
     }
 
     /** The members' addresses for clients, by id. */

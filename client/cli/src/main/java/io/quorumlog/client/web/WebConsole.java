@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** The console's server: it listens, has the threads, and puts the parts together. {@link Routes} answers. */
 public final class WebConsole implements AutoCloseable {
@@ -49,22 +50,26 @@ public final class WebConsole implements AutoCloseable {
     private final ScheduledExecutorService helper =
             Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "console-helper"));
     private final ClusterWatch cluster;
+    private final ConsoleClient client;
     private final String key; // null: the address has none
 
     /**
      * Listens, and answers from now on.
      *
      * @param client for the same servers; stays open when the console is closed.
+     * @param clients creates a client like it for other servers.
      * @throws IOException if it can't listen there.
      */
-    public WebConsole(Settings settings, QuorumLogClient client) throws IOException {
+    public WebConsole(Settings settings, QuorumLogClient client, Function<List<String>, QuorumLogClient> clients)
+            throws IOException {
         server = HttpServer.create(settings.address(), 0);
         boolean isLocal = server.getAddress().getAddress().isLoopbackAddress();
         DemoCluster demo = isLocal ? DemoCluster.find(settings.scripts(), settings.servers()) : null;
         boolean isSomebody = settings.access().isSomebody();
         key = demo != null ? demo.key() : isSomebody ? RequestGuard.randomText() : null;
         cluster = new ClusterWatch(settings.servers(), settings.access());
-        NewestEntries newest = new NewestEntries(cluster, new EntryPages(client));
+        this.client = new ConsoleClient(cluster, client, settings.servers(), clients);
+        NewestEntries newest = new NewestEntries(cluster, new EntryPages(this.client));
         daemon(newest, "console-entries").start();
         Figures figures = new Figures(cluster);
         daemon(figures, "console-figures").start();
@@ -74,7 +79,7 @@ public final class WebConsole implements AutoCloseable {
         List<String> names = new ArrayList<>(settings.names());
         names.add(inUrl(server.getAddress().getAddress()));
         RequestGuard guard = new RequestGuard(names, port(), key, isSomebody);
-        Routes routes = new Routes(guard, client, cluster, newest, figures, demo);
+        Routes routes = new Routes(guard, this.client, cluster, newest, figures, demo);
         // Requests beyond these wait; there are no more of them than connections.
         threads = new ThreadPoolExecutor(
                 THREADS,
@@ -87,6 +92,16 @@ public final class WebConsole implements AutoCloseable {
         server.setExecutor(threads);
         server.createContext("/", (HttpExchange exchange) -> routes.serve(new Request(exchange, readers)));
         server.start();
+    }
+
+    /** Uses a client with the default settings for other servers. */
+    WebConsole(Settings settings, QuorumLogClient client) throws IOException {
+        this(
+                settings,
+                client,
+                servers -> QuorumLogClient.builder()
+                        .servers(String.join(",", servers))
+                        .build());
     }
 
     private static Thread daemon(Runnable work, String name) {
@@ -122,5 +137,6 @@ public final class WebConsole implements AutoCloseable {
         helper.shutdown();
         server.stop(0);
         threads.shutdown();
+        client.close();
     }
 }

@@ -151,7 +151,8 @@ export class Election {
  * @param {Told[]} before
  */
 function isNoise({node, said, text}, before) {
-    return said.kind === 'other' || said.kind === 'peer' && said.isUp || before.findLast(event => event.node === node)?.text === text;
+    return said.kind === 'other' || said.kind === 'members' || said.kind === 'peer' && said.isUp
+        || before.findLast(event => event.node === node)?.text === text;
 }
 
 /**

@@ -1,5 +1,6 @@
 // Finds the elections in what all members have said.
 
+import {everMembers, votersAt} from './changes.js';
 import {align} from './clocks.js';
 import {Election} from './election.js';
 import {read} from './said.js';
@@ -80,7 +81,7 @@ function stragglers(events, term) {
 }
 
 /** Nodes that start and find one another. @param {Told} event */
-const isPrelude = ({said}) => said.kind === 'start' || said.kind === 'other' || said.kind === 'peer' && said.isUp;
+const isPrelude = ({said}) => said.kind === 'start' || said.kind === 'other' || said.kind === 'members' || said.kind === 'peer' && said.isUp;
 
 /**
  * Whether an event has nothing to do with the end of the old leader: members come and go, and learn who leads.
@@ -95,12 +96,13 @@ const isBeside = (event, leader) => isPrelude(event) || event.said.kind === 'ref
  * All elections that the events tell of, the oldest first.
  *
  * @param {NodeEvent[]} history
- * @param {number[]} ids of the members
+ * @param {number[]} current IDs of the members
  * @returns {Election[]}
  */
-export function electionsOf(history, ids) {
-    const events = history.filter(event => ids.includes(event.node)).sort((a, b) => a.micros - b.micros || a.number - b.number)
-        .map(event => ({...event, said: read(event.text)}));
+export function electionsOf(history, current) {
+    const told = history.map(event => ({...event, said: read(event.text)}));
+    const ids = everMembers(told, current);
+    const events = told.filter(event => ids.includes(event.node)).sort((a, b) => a.micros - b.micros || a.number - b.number);
     const first = new Map(events.toReversed().map(event => [event.node, event]));
     const situation = Situation.of(ids, id => first.get(id)?.said.kind !== 'start');
     /** @type {Election[]} */
@@ -110,8 +112,11 @@ export function electionsOf(history, ids) {
         let found = bounds(ordered, term);
         ordered.forEach((event, i) => {
             if (found && i >= found.begin && (i === found.commit || !isBeside(event, situation.leader))) {
-                const all = [...ordered.slice(i, found.commit + 1), ...stragglers(ordered.slice(found.commit + 1), term)];
-                elections.push(new Election(all, situation.copy(), found.commit - i, differ));
+                const commit = ordered[found.commit];
+                const voters = votersAt(commit, events, ids);
+                const all = [...ordered.slice(i, found.commit + 1), ...stragglers(ordered.slice(found.commit + 1), term)]
+                    .filter(({node}) => voters.includes(node));
+                elections.push(new Election(all, situation.copy(voters), all.indexOf(commit), differ));
                 found = null;
             }
             situation.follow(event);

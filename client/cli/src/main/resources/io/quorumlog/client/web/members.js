@@ -2,7 +2,7 @@
 
 import {$, arrange, button, draw, keepFocus, make, put} from './dom.js';
 import {duration, ms, whole} from './format.js';
-import {isDead, keyOf} from './cluster.js';
+import {isDead, keyOf, roleOf} from './cluster.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
 /** @typedef {'lead' | 'pause' | 'resume' | 'kill' | 'restart'} Verb */
@@ -17,6 +17,17 @@ const VERBS = [['lead', 'Make leader'], ['pause', 'Pause'], ['resume', 'Resume']
 
 /** @param {[number | null, number | null] | undefined} value */
 const pair = value => value && value[0] !== null ? `${ms(value[0])} / ${ms(value[1])}` : '–';
+
+/**
+ * @param {Member} m
+ * @param {Cluster} cluster
+ */
+function describe(m, cluster) {
+    if (!m.answers) {
+        return `${m.learner ? 'learner, ' : ''}no response for ${duration(m.silentMs)}`;
+    }
+    return roleOf(m) === 'learner' ? `learner, ${cluster.progress(m)}%` : m.role + (m.blank ? ', blank' : '');
+}
 
 class MemberRow {
     #role = make('span');
@@ -57,8 +68,8 @@ class MemberRow {
      * @param {FiguresEvent['members'][string]} figures
      */
     show(m, cluster, figures) {
-        this.node.className = m.answers ? m.role : 'silent';
-        put(this.#role, m.answers ? m.role + (m.blank ? ', blank' : '') : `no response for ${duration(m.silentMs)}`);
+        this.node.className = m.answers ? roleOf(m) : 'silent';
+        put(this.#role, describe(m, cluster));
         put(this.#address, m.address);
         put(this.#problem, m.answers ? '' : m.problem);
         const texts = m.answers ? {
@@ -69,7 +80,7 @@ class MemberRow {
         const canStop = cluster.isDemo && m.answers;
         const canStart = cluster.isDemo && !m.answers && m.id !== null;
         const offered = {
-            lead: m.answers && cluster.leader !== undefined && m !== cluster.leader, pause: canStop, kill: canStop,
+            lead: m.answers && !m.learner && cluster.leader !== undefined && m !== cluster.leader, pause: canStop, kill: canStop,
             resume: canStart && !isDead(m), restart: canStart && isDead(m),
         };
         keepFocus(this.node, () => this.#buttons.forEach((node, verb) => node.hidden = !offered[verb]));

@@ -2,6 +2,7 @@
 
 import {$, put, still} from './dom.js';
 import {Append} from './append.js';
+import {lastChange} from './changes.js';
 import {Cluster} from './cluster.js';
 import {Curves} from './curves.js';
 import {electionsOf} from './elections.js';
@@ -35,6 +36,8 @@ export class Page {
     #history = [];
     /** @type {Election[]} */
     #elections = [];
+    /** @type {import('./changes.js').Change | undefined} */
+    #change;
     /** Of what the elections were made last. */
     #told = '';
     #rate = 0;
@@ -72,9 +75,10 @@ export class Page {
     /** @param {HistoryEvent} event */
     #onHistory({events}) {
         this.#history = events;
+        this.#change = lastChange(events);
         this.#findElections();
         if (this.#cluster) {
-            this.#story.show(this.#cluster, this.#elections.at(-1));
+            this.#story.show(this.#cluster, this.#elections.at(-1), this.#change);
         }
     }
 
@@ -97,7 +101,7 @@ export class Page {
         this.#append.onCluster(cluster.lastClient);
         this.#entries.onCluster(cluster.members);
         this.#members.show(cluster, this.#figures);
-        this.#story.show(cluster, this.#elections.at(-1));
+        this.#story.show(cluster, this.#elections.at(-1), this.#change);
         firstSteps(cluster);
         this.#showRing();
     }
@@ -161,8 +165,8 @@ export class Page {
 const isMeasured = value => value !== undefined && value[0] !== null;
 
 /** What a newcomer can do with this cluster. @param {Cluster} cluster */
-function firstSteps({isDemo, majority, members}) {
+function firstSteps({isDemo, majority, voters}) {
     put($('first-steps-title'), isDemo ? 'Three things to try' : 'The first thing to try');
-    put($('majority'), `${NUMBERS[majority]} of ${NUMBERS[members.length]} disks ${majority === 1 ? 'has' : 'have'}`);
+    put($('majority'), `${NUMBERS[majority]} of ${NUMBERS[voters.length] ?? voters.length} disks ${majority === 1 ? 'has' : 'have'}`);
     $('kill-step').hidden = $('watch-step').hidden = !isDemo;
 }

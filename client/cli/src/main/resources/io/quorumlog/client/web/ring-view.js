@@ -1,7 +1,7 @@
 // The members as they are now, as a picture.
 
 import {duration, rounded, whole} from './format.js';
-import {keyOf} from './cluster.js';
+import {keyOf, roleOf} from './cluster.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
 
@@ -17,15 +17,19 @@ const share = behind => behind <= 0 ? 1 : Math.max(0.08, 0.96 - 0.11 * Math.log1
 function memberNow(m, {longest, lastClient}, rate) {
     const id = keyOf(m);
     if (!m.answers) {
-        return {id, look: 'silent', word: 'no response', detail: `for ${duration(m.silentMs)}`, has: 0, committed: 0};
+        return {
+            id, look: 'silent', word: m.learner ? 'learner' : 'no response', detail: m.learner ? 'no response' : `for ${duration(m.silentMs)}`,
+            has: 0, committed: 0,
+        };
     }
+    const role = roleOf(m);
     if (!lastClient) {
-        return {id, look: m.role, word: m.role, detail: 'empty log', has: 0, committed: 0};
+        return {id, look: role, word: role, detail: 'empty log', has: 0, committed: 0};
     }
     const behind = longest - m.last;
     const isCaughtUp = behind <= Math.max(20, rate / 50); // it is asked a moment before or after the others
     return {
-        id, look: m.role, word: m.role, detail: isCaughtUp ? whole.format(m.last) : `${rounded.format(behind)} behind`,
+        id, look: role, word: role, detail: isCaughtUp ? whole.format(m.last) : `${rounded.format(behind)} behind`,
         has: isCaughtUp ? 1 : share(behind), committed: isCaughtUp ? 1 : share(longest - m.commit),
     };
 }

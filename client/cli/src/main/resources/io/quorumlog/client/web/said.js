@@ -7,6 +7,7 @@
  * - vote: it has written down a vote.
  * - refusal: it did not vote for a candidate, or would not.
  * - commit: a new leader's first commit, with which an election ends.
+ * - members: the members have changed.
  * - other: anything else that EVENTS may say.
  *
  * @typedef {{kind: 'start' | 'other'}
@@ -14,6 +15,7 @@
  *     | {kind: 'role', role: 'leader' | 'follower' | 'candidate' | 'pre-candidate', term: number, leader: number, reason: string}
  *     | {kind: 'vote', term: number, candidate: number}
  *     | {kind: 'refusal', isPreVote: boolean, term: number, candidate: number, reason: string}
+ *     | {kind: 'members', index: number, voters: number[], learners: number[]}
  *     | {kind: 'commit', term: number, index: number}} Said
  */
 
@@ -25,6 +27,9 @@ const ROLES = /** @type {const} */ (['leader', 'follower', 'candidate', 'pre-can
  * @param {string} text
  */
 const fieldsOf = text => new Map([...text.matchAll(/(\w+)=(?:"([^"]*)"|(\S+))/g)].map(([, key, quoted, plain]) => [key, quoted ?? plain]));
+
+/** @param {string} [list] such as `1,3` */
+const idsIn = (list = '') => list.split(',').filter(Boolean).map(Number);
 
 /**
  * @param {string} text
@@ -52,6 +57,9 @@ export function read(text) {
     if (text.startsWith('first commit ')) {
         return {kind: 'commit', term, index: number('index')};
     }
+    if (text.startsWith('members ')) {
+        return {kind: 'members', index: number('index'), voters: idsIn(fields.get('voters')), learners: idsIn(fields.get('learners'))};
+    }
     return {kind: text.startsWith('start ') ? 'start' : 'other'};
 }
 
@@ -66,4 +74,4 @@ export function read(text) {
  *
  * @param {string} reason
  */
-export const votersIn = reason => (/votes ([\d,]+) of/.exec(reason)?.[1] ?? '').split(',').filter(Boolean).map(Number);
+export const votersIn = reason => idsIn(/votes ([\d,]+) of/.exec(reason)?.[1]);

@@ -34,8 +34,9 @@ export class Situation {
         this.#members = members;
     }
 
-    copy() {
-        return new Situation(new Map([...this.#members].map(([id, member]) => [id, {...member, lost: new Set(member.lost)}])));
+    /** @param {number[]} [ids] the members to keep */
+    copy(ids = this.ids) {
+        return new Situation(new Map(ids.map(id => [id, {...this.member(id), lost: new Set(this.member(id).lost)}])));
     }
 
     /** @returns {number[]} */

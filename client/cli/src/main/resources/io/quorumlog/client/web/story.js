@@ -6,12 +6,16 @@ import {isDead} from './cluster.js';
 
 /** @typedef {import('./cluster.js').Cluster} Cluster */
 /** @typedef {import('./election.js').Election} Election */
+/** @typedef {import('./changes.js').Change} Change */
 
 /** So long an election is news. */
 const FRESH_MS = 600_000;
 
 /** @typedef {{label: string, action: () => void}} Offer */
 /** @typedef {{text: string, more: string, offers: Offer[]}} Told */
+
+/** @param {number} age in ms */
+const ago = age => age < 5000 ? 'just now' : `${duration(age)} ago`;
 
 export class Story {
     #watch;
@@ -30,10 +34,11 @@ export class Story {
     /**
      * @param {Cluster} cluster
      * @param {Election | undefined} newest
+     * @param {Change | undefined} change the newest membership change
      */
-    show(cluster, newest) {
+    show(cluster, newest, change) {
         const age = newest ? Date.now() - newest.start / 1000 : Infinity;
-        const {text, more, offers} = this.#tell(cluster, newest, age);
+        const {text, more, offers} = this.#tell(cluster, newest, age, change);
         $('legend').hidden = !cluster.leader;
         put($('story-text'), text);
         put($('story-more'), more);
@@ -45,12 +50,14 @@ export class Story {
      * @param {Cluster} cluster
      * @param {Election | undefined} newest
      * @param {number} age
+     * @param {Change | undefined} change
      * @returns {Told}
      */
-    #tell(cluster, newest, age) {
-        const {answering, silent, leader, majority, members, isDemo} = cluster;
+    #tell(cluster, newest, age, change) {
+        const {answering, leader, majority, spare, members, voters, learners, isDemo} = cluster;
+        const silent = cluster.silent.filter(m => !m.learner);
         const watch = {label: 'Watch it in slow motion', action: this.#watch};
-        const revive = isDemo ? silent.slice(0, 1).map(m => this.#revive(m)) : [];
+        const revive = isDemo ? [...silent, ...cluster.silent].slice(0, 1).map(m => this.#revive(m)) : [];
         if (!answering.length) {
             return members.every(m => /^(127\.0\.0\.1|localhost|\[::1\]):/.test(m.address))
                 ? {text: 'Start the cluster, and this page will reconnect automatically:', more: 'scripts/cluster start', offers: []}
@@ -58,7 +65,8 @@ export class Story {
         }
         if (!leader) {
             return {
-                text: answering.length < majority ? `${majority} of ${members.length} members must be reachable to elect a leader.` : 'The members are electing a leader.',
+                text: spare < 0 ? `${majority} of ${voters.length} ${learners.length ? 'voters' : 'members'} must be reachable to elect a leader.`
+                    : 'The members are electing a leader.',
                 more: 'No committed entries are lost. Until there is a leader, reads work but appends are rejected.', offers: revive,
             };
         }
@@ -70,16 +78,29 @@ export class Story {
             return {
                 text: silent.length === 1 ? `Node ${silent[0].id} is not responding. The cluster continues without it.`
                     : `Nodes ${silent.map(m => m.id).join(' and ')} are not responding. The cluster continues without them.`,
-                more: answering.length === majority ? 'If one more node fails, appends will stop.' : '', offers: revive,
+                more: spare === 0 ? 'If one more node fails, appends will stop.' : '', offers: revive,
+            };
+        }
+        if (learners.length) {
+            return {
+                text: learners.map(m => `Node ${m.id} is a learner and ${m.answers ? `has ${cluster.progress(m)}% of the log` : 'is not responding'}.`).join(' '),
+                more: 'A learner becomes a voter once it has caught up. Until then it does not count toward the majority.', offers: revive,
             };
         }
         const kill = isDemo ? [{label: `Kill node ${leader.id}`, action: () => this.#act(leader.id, 'kill')}] : [];
-        const invite = isDemo && members.length > 2 ? 'Kill it and watch the others elect a new leader.' : '';
+        const invite = isDemo && voters.length > 2 ? 'Kill it and watch the others elect a new leader.' : '';
+        const changeAge = change ? Date.now() - change.micros / 1000 : Infinity;
+        if (change && changeAge < Math.min(age, FRESH_MS)) {
+            return {
+                text: `The members changed ${ago(changeAge)}. Voters: ${change.voters.join(', ')}.`,
+                more: voters.length === 2 ? 'Two voters tolerate no failure. Add a third member.' : invite, offers: [...newest ? [watch] : [], ...kill],
+            };
+        }
         if (!cluster.lastClient) {
             return {text: 'Every member is ready, and the log is empty.', more: '', offers: []};
         }
         return newest
-            ? {text: `Node ${newest.winner} was elected in ${took(newest.micros)}, ${age < 5000 ? 'just now' : `${duration(age)} ago`}.`, more: invite, offers: [watch, ...kill]}
+            ? {text: `Node ${newest.winner} was elected in ${took(newest.micros)}, ${ago(age)}.`, more: invite, offers: [watch, ...kill]}
             : {text: `Node ${leader.id} is the leader.`, more: invite, offers: kill};
     }
 

@@ -2,7 +2,9 @@ package io.quorumlog.client.web;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.fake.FakeNode;
 import java.util.List;
@@ -148,5 +150,61 @@ class ClusterWatchTest {
 
         await().until(() -> !watch.rows().get(1).answers());
         assertEquals(told, watch.histories());
+    }
+
+    @Test
+    void consoleOutlivesItsOnlyServerEvenIfNobodyLooked() {
+        node.script(status(1, 5, member(1, node, ""), member(2, second, ",role=learner")));
+        second.script(status(2, 5, member(1, node, ""), member(2, second, ",role=learner")));
+        watch = new ClusterWatch(List.of(node.address()), Access.ANONYMOUS, 50);
+        await().until(() ->
+                watch.rows().stream().map(ClusterWatch.Row::isLearner).toList().equals(List.of(false, true)));
+
+        node.close();
+        second.leads().script(status(2, 9, member(2, second, "")));
+        watch.pageOpened();
+
+        await().until(() -> watch.reachedAt().equals(Map.of(2, second.address())));
+        assertFalse(watch.rows().get(0).isLearner());
+        try (QuorumLogClient first = client(List.of(node.address()));
+                ConsoleClient client =
+                        new ConsoleClient(watch, first, List.of(node.address()), ClusterWatchTest::client)) {
+            await().until(() -> !client.get().equals(first));
+            assertEquals("2", client.get().status().get("node_id"));
+        }
+    }
+
+    @Test
+    void nodeThatMissedItsRemovalDoesNotBringBackEarlierMembers() {
+        node.script(status(1, 0, member(1, node, "")));
+        second.script(status(2, 9, member(2, second, "")));
+        watch = new ClusterWatch(List.of(node.address(), second.address()), Access.ANONYMOUS);
+        watch.pageOpened();
+        await().until(() -> watch.responding().equals(List.of(second.address())));
+
+        second.close();
+
+        await().until(() -> !watch.responding().contains(second.address()));
+        watch.onNews();
+        assertEquals(Map.of(2, second.address()), watch.reachedAt());
+    }
+
+    private static QuorumLogClient client(List<String> servers) {
+        return QuorumLogClient.builder().servers(String.join(",", servers)).build();
+    }
+
+    private static String member(int id, FakeNode at, String more) {
+        return "member_" + id + ":peer=127.0.0.1:1,client=" + at.address() + ",connected=yes" + more;
+    }
+
+    private static FakeNode.Script status(int id, long membershipIndex, String... members) {
+        return (words, session) -> {
+            boolean isStatus = words.get(0).equals("STATUS");
+            if (isStatus) {
+                session.reply(FakeNode.bulk("node_id:" + id + "\r\nrole:follower\r\nmembership_index:" + membershipIndex
+                        + "\r\n" + String.join("\r\n", members)));
+            }
+            return isStatus;
+        };
     }
 }

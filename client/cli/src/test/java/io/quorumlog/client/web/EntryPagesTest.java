@@ -27,7 +27,7 @@ class EntryPagesTest {
 
     private final FakeNode node = new FakeNode();
     private final QuorumLogClient client = QuorumLogClient.connect(node.address());
-    private final EntryPages pages = new EntryPages(client);
+    private final EntryPages pages = new EntryPages(() -> client);
     private final List<Integer> counts = Collections.synchronizedList(new ArrayList<>()); // of the READs
 
     @AfterEach

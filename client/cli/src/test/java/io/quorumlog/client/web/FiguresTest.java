@@ -41,6 +41,7 @@ class FiguresTest {
         return new ClusterWatch.Row(
                 id,
                 "127.0.0.1:1",
+                false,
                 new MemberWatch.State(
                         null,
                         0,
@@ -88,7 +89,7 @@ class FiguresTest {
     @Test
     void olderNodesHaveNoDurationsAndSilentOnesNoFigures() {
         ClusterWatch.Row silent = new ClusterWatch.Row(
-                2, "127.0.0.1:1", new MemberWatch.State("connected, but not responding", 0, null, null));
+                2, "127.0.0.1:1", false, new MemberWatch.State("connected, but not responding", 0, null, null));
         figures.add(1000, List.of(row(1, 0, 10, Metrics.NONE), silent));
         figures.add(2000, List.of(row(1, SECOND_NS, 15, Metrics.NONE), silent));
 
