@@ -3,6 +3,7 @@ import {test} from 'node:test';
 import {load} from './page.js';
 
 const {Cluster, roleOf} = await load('cluster.js');
+const {memberView} = await load('ring-view.js');
 const {lastChange} = await load('changes.js');
 const {electionsOf} = await load('elections.js');
 
@@ -23,6 +24,7 @@ test('learners show their progress, and do not count toward the majority', () =>
 
     assert.deepEqual([cluster.majority, cluster.spare], [2, 0]);
     assert.deepEqual([roleOf(learner), cluster.progress(learner)], ['learner', 25]);
+    assert.equal(memberView(cluster, 0).members[3].committed, 0.25);
 });
 
 test('an election is replayed with the voters of its time', () => {

@@ -14,7 +14,8 @@ const share = behind => behind <= 0 ? 1 : Math.max(0.08, 0.96 - 0.11 * Math.log1
  * @param {number} rate appends a second
  * @returns {import('./ring.js').Shown}
  */
-function memberNow(m, {longest, lastClient}, rate) {
+function memberNow(m, cluster, rate) {
+    const {longest, lastClient} = cluster;
     const id = keyOf(m);
     if (!m.answers) {
         return {
@@ -23,6 +24,10 @@ function memberNow(m, {longest, lastClient}, rate) {
         };
     }
     const role = roleOf(m);
+    if (role === 'learner') {
+        const percent = cluster.progress(m);
+        return {id, look: role, word: role, detail: `${percent}%`, has: percent / 100, committed: percent / 100};
+    }
     if (!lastClient) {
         return {id, look: role, word: role, detail: 'empty log', has: 0, committed: 0};
     }
