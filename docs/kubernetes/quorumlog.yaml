@@ -41,7 +41,7 @@ metadata:
     app.kubernetes.io/name: quorumlog
 spec:
   serviceName: quorumlog
-  # Do not scale: this must match the member list below.
+  # This must match the member list below. Scaling alone adds no members: see docs/operate/kubernetes.md.
   replicas: 3
   # Member IDs start at 1.
   ordinals:
