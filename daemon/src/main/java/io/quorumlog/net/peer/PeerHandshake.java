@@ -1,6 +1,5 @@
 package io.quorumlog.net.peer;
 
-import java.util.Arrays;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerDirectory;
@@ -12,6 +11,7 @@ import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +22,10 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes this member's handshake, and validates the handshake of the remote end. */
 final class PeerHandshake {
+    /** The normal end of a probe that an older version answers. */
+    static final String NO_CHANGE =
+            "the members have not changed, so the member with the lower ID opens the connection";
+
     private final int nodeId;
     private final NetSettings settings;
     private final PeerLinks links;
@@ -116,7 +120,7 @@ final class PeerHandshake {
             return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
         }
         if (dialed != null && !isDynamic && nodeId > theirs.from()) {
-            return "the members have not changed, so the member with the lower ID opens the connection";
+            return NO_CHANGE;
         }
         if (foreign != null || stranger != null) {
             return foreign != null ? foreign : stranger;
@@ -216,7 +220,9 @@ final class PeerHandshake {
     }
 
     private boolean isDynamic(final Handshake theirs) {
-        return replica.directory().isDynamic() || theirs.isJoining() || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+        return replica.directory().isDynamic()
+                || theirs.isJoining()
+                || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
     }
 
     /** Whether an incoming connection only checks for a membership change, and there is none. */

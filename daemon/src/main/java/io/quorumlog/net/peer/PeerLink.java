@@ -116,7 +116,7 @@ public final class PeerLink {
     }
 
     /**
-     * While members are fixed, only the lower ID connects. The higher one still dials now and then, and logs nothing,
+     * While members are fixed, only the lower ID connects. The higher one still dials now and then, and logs only refusals,
      * because nobody else would tell it that it was removed while it was down.
      */
     private boolean isProbing() {
@@ -232,9 +232,13 @@ public final class PeerLink {
         attempt = null;
         if (isProbing()) {
             nextAttemptNs = nowNs + dialDelayNs();
-            return;
+            // Nothing else would tell an old member that the cluster was recreated from a survivor.
+            if (!reason.startsWith("refused: ") || reason.endsWith(PeerHandshake.NO_CHANGE)) {
+                return;
+            }
+        } else {
+            scheduleAttempt(nowNs);
         }
-        scheduleAttempt(nowNs);
         final boolean due = failures.permits(nowNs);
         if (due || !reason.equals(loggedFailure) && reasons.permits(nowNs)) {
             loggedFailure = reason;
