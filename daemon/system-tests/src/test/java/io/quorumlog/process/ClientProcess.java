@@ -85,6 +85,13 @@ final class ClientProcess implements AutoCloseable {
         assertEquals(0, process.exitValue(), this::toString);
     }
 
+    /** Waits until it has ended by itself with status 1; returns its error output. */
+    String awaitFailure() {
+        ProcessCluster.untilTrue(name + " to end", () -> !process.isAlive());
+        assertEquals(1, process.exitValue(), this::toString);
+        return String.join("\n", lines(errors));
+    }
+
     /** Sends SIGKILL, and checks that it had not ended by itself. */
     void kill() {
         process.toHandle().destroyForcibly();

@@ -214,15 +214,13 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
 
     /** The flags with which a node is started. */
     public List<String> arguments(final int id) {
-        final List<String> arguments = new ArrayList<>(List.of(
-                "--node-id",
-                Integer.toString(id),
-                "--cluster",
-                clusterSetting(),
-                "--data-dir",
-                dataDir(id).toString()));
-        final Map<String, String> all = new LinkedHashMap<>(settings);
+        final Map<String, String> all = new LinkedHashMap<>();
+        all.put("node-id", Integer.toString(id));
+        all.put("cluster", clusterSetting());
+        all.put("data-dir", dataDir(id).toString());
+        all.putAll(settings);
         all.putAll(nodeSettings.getOrDefault(id, Map.of()));
+        final List<String> arguments = new ArrayList<>();
         all.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
         return arguments;
     }
