@@ -22,6 +22,7 @@ public final class PeerDirectory {
     private final List<Member> configuredAddresses;
 
     private @Nullable Membership logged;
+    private @Nullable Membership founders;
     private @Nullable Membership settled;
     private Membership members;
     private int[] peerIds;
@@ -36,9 +37,13 @@ public final class PeerDirectory {
         peerIds = findPeers();
     }
 
-    /** Adopts the log's newest membership, and its newest committed change. Does not allocate if both are as before. */
+    /** Adopts the log's newest membership, and its newest committed change or else its founders. Does not allocate if both
+     * are as before. */
     @SuppressWarnings("ReferenceEquality") // The log returns the same object until it changes.
     public void onLog(final @Nullable Membership newest, final @Nullable Membership committed) {
+        if (committed != null && !committed.isChanged()) {
+            founders = committed;
+        }
         if (newest != logged) {
             logged = newest;
             update();
@@ -70,7 +75,8 @@ public final class PeerDirectory {
 
     /** A member whose removal is not committed stays a peer, because the removal may be superseded. */
     private int[] findPeers() {
-        return Stream.of(members, settled, members.contains(self) ? null : configured)
+        final Membership previous = settled == null && members.isChanged() ? founders : settled;
+        return Stream.of(members, previous, members.contains(self) ? null : configured)
                 .filter(Objects::nonNull)
                 .flatMapToInt(Membership::ids)
                 .filter(id -> id != self && !isRemoved(id))

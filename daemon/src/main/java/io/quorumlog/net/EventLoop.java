@@ -208,7 +208,7 @@ public final class EventLoop implements AutoCloseable {
         fireTimers(nowNs);
         replica.sendPending();
         if (!replica.isBatching()) {
-            flusher.request(replica.lastRecordSeq(), replica.hasUnflushedHardState());
+            flusher.request(replica.lastRecordSeq(), replica.needsDiskFlush());
         }
         replica.answerClients();
         work += writes.writeAll();

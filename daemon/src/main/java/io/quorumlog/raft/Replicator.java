@@ -48,6 +48,11 @@ final class Replicator {
      * @return true if a message was sent
      */
     boolean sendEntries(final int slot, final boolean throttleCatchUp) {
+        if (!raft.members().isVoter(slot) && !raft.hasCommittedInCurrentTerm()) {
+            // A learner cannot campaign. If it alone had this term's entry, it would refuse a candidate that needs its
+            // vote.
+            return false;
+        }
         final Progress follower = progress.of(slot);
         boolean sent = false;
         for (int i = 0; i < RaftLimits.MESSAGES_A_TURN; i++) {

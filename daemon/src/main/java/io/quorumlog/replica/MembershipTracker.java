@@ -5,8 +5,10 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link PeerDirectory} up to date, and announces the newest committed membership to connected nodes. */
 final class MembershipTracker {
@@ -18,6 +20,11 @@ final class MembershipTracker {
     /** By connected node: the index of the membership that it was sent. */
     private final Map<Integer, Long> announced = new TreeMap<>();
 
+    private @Nullable Membership logged;
+    /** The number of a record at or after the newest membership change. */
+    private long changeSeq;
+
+    private long flushedSeq;
     private int seenVersion = -1;
     private boolean isAnnouncementDue;
 
@@ -27,12 +34,35 @@ final class MembershipTracker {
         this.log = log;
         this.directory = directory;
         this.transport = transport;
+        logged = log.membership();
+        readLog();
+    }
+
+    private void readLog() {
+        final Membership settled = log.settledMembership();
+        directory.onLog(log.membership(), settled != null ? settled : log.clusterMembers());
+    }
+
+    void onFlushed(final long recordSeq) {
+        flushedSeq = recordSeq;
+    }
+
+    /**
+     * Whether a membership change is not on disk yet. Even in page-cache mode it must not count before that: a sole voter
+     * that forgot a promotion in a power loss would lead a cluster of its own.
+     */
+    boolean isUnflushed() {
+        return flushedSeq < changeSeq;
     }
 
     /** Returns true if the directory has changed since the last call. */
     boolean update() {
-        directory.onLog(log.membership(), log.settledMembership());
+        readLog();
         final boolean hasChanged = directory.version() != seenVersion;
+        if (hasChanged && !Objects.equals(logged, log.membership())) {
+            logged = log.membership();
+            changeSeq = logged != null && logged.isChanged() ? log.lastRecordSeq() : changeSeq;
+        }
         seenVersion = directory.version();
         if (hasChanged || isAnnouncementDue) {
             announce();

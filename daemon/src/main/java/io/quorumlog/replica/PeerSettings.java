@@ -71,9 +71,12 @@ final class PeerSettings {
 
     private void onChange() {
         version++;
-        mostGenerous = all().values().stream().reduce(config.retention(), Retained::mostGenerous);
+        // A learner that was added by mistake must not keep the disks from being freed.
+        mostGenerous = retention.entrySet().stream()
+                .filter(peer -> directory.members().isVoter(peer.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(config.retention(), Retained::mostGenerous);
         lowestLevel = levels.values().stream().reduce(Level.NEWEST, Math::min);
-        // A learner that was added with a wrong address must not keep the disks from being freed.
         unknownMember = directory
                 .members()
                 .voterIds()
@@ -96,7 +99,7 @@ final class PeerSettings {
         return isNewCluster;
     }
 
-    /** The most generous value of each setting, among this member and all whose settings are known. */
+    /** The most generous value of each setting, among this member and all voters whose settings are known. */
     Retained mostGenerous() {
         return mostGenerous;
     }

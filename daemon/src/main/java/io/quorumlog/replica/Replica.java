@@ -109,7 +109,6 @@ public final class Replica implements ReplicaPort {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         events = new MemberEvents(config.memberId(), log, surroundings);
         directory = config.newDirectory();
-        directory.onLog(log.membership(), log.settledMembership());
         membershipTracker = new MembershipTracker(config.memberId(), log, directory, transport);
         peers = new PeerSettings(config, log, directory, surroundings);
         levels = new Levels(config, log, directory, peers, identity, nowNs);
@@ -206,6 +205,7 @@ public final class Replica implements ReplicaPort {
     public void onDurable(final long durableSeq, final long flushedSeq) {
         proposer.endBatch();
         log.onFlushed(flushedSeq);
+        membershipTracker.onFlushed(flushedSeq);
         trace.onDurable(durableSeq);
         raft.onDurable(durableSeq);
     }
@@ -443,6 +443,10 @@ public final class Replica implements ReplicaPort {
     }
 
     @Override
+    public boolean needsDiskFlush() {
+        return hasUnflushedHardState() || membershipTracker.isUnflushed();
+    }
+
     public boolean hasUnflushedHardState() {
         return !raft.isHardStateDurable();
     }

@@ -84,9 +84,9 @@ public interface ReplicaPort {
     long lastRecordSeq();
 
     /**
-     * Whether a change of term or vote waits for its flush. That flush must be a real one in either durability mode.
+     * Whether a change of term, vote or members waits for its flush. That flush must be a real one in either durability mode.
      */
-    boolean hasUnflushedHardState();
+    boolean needsDiskFlush();
 
     long term();
 

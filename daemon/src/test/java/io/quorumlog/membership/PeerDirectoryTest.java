@@ -39,7 +39,8 @@ class PeerDirectoryTest {
         final PeerDirectory member = directory(1, Membership.of(1, 2, 3));
         final PeerDirectory joining = directory(4, Membership.joining(4, 1, 4));
 
-        assertEquals("node 4 is not a member of this cluster yet: run ADD 4 on the leader", refusal(member, 4, joining));
+        assertEquals(
+                "node 4 is not a member of this cluster yet: run ADD 4 on the leader", refusal(member, 4, joining));
         assertEquals(
                 "this node is not a member of the cluster yet: run ADD 4 on the leader", refusal(joining, 1, member));
 
@@ -76,5 +77,16 @@ class PeerDirectoryTest {
         member.onLog(REPLACED, REPLACED);
         assertTrue(member.isRemoved(3));
         assertEquals("member 3 was removed from this cluster, and IDs are never reused", refusal(member, 3, removed));
+    }
+
+    @Test
+    void founderStaysAPeerWhileTheFirstRemovalMayBeSuperseded() {
+        final Membership founders = Membership.of(1, 2, 3);
+        final PeerDirectory deposed = directory(1, founders);
+
+        deposed.onLog(Membership.of(THREE.without(2), 10), founders);
+
+        assertArrayEquals(new int[] {2, 3}, deposed.peerIds());
+        assertNull(refusal(deposed, 2, directory(2, founders)));
     }
 }

@@ -190,7 +190,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
-    public boolean hasUnflushedHardState() {
+    public boolean needsDiskFlush() {
         return false;
     }
 

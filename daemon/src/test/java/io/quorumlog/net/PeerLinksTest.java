@@ -1,7 +1,5 @@
 package io.quorumlog.net;
 
-import io.quorumlog.raft.Membership;
-import io.quorumlog.codec.record.MembersEntry;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,11 +16,13 @@ import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.net.peer.PeerLink;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -25,8 +25,10 @@ class MembershipChangeTest {
     private static void awaitVoters(final ScriptedCluster cluster, final Member member, final Integer... ids) {
         cluster.await(
                 "voters " + List.of(ids),
-                () -> member.log.lastIndex() > 0 && voters(member).equals(List.of(ids))
-                        && member.replica.commitIndex() >= member.log.membership().index());
+                () -> member.log.lastIndex() > 0
+                        && voters(member).equals(List.of(ids))
+                        && member.replica.commitIndex()
+                                >= member.log.membership().index());
     }
 
     /** Returns a cluster of three whose log has a MEMBERS entry. */
@@ -165,7 +167,8 @@ class MembershipChangeTest {
         final Member deposed = cluster.leader(cluster.members);
         cluster.cutOff(deposed);
 
-        assertStartsWith("-UNCERTAIN", deposed.ask("REMOVE " + cluster.except(deposed).get(0).id));
+        assertStartsWith(
+                "-UNCERTAIN", deposed.ask("REMOVE " + cluster.except(deposed).get(0).id));
         assertEquals(2, voters(deposed).size());
         cluster.leader(cluster.except(deposed));
         cluster.connect(cluster.members);
@@ -250,5 +253,48 @@ class MembershipChangeTest {
         cluster.run(5000);
 
         joining.forEach(member -> assertEquals(0, member.replica.term()));
+    }
+
+    @Test
+    void changeNeedsARealFlushUnlikeAClientEntry() {
+        final ScriptedCluster cluster = new ScriptedCluster(1);
+        final Member leader = cluster.leader(cluster.members);
+
+        leader.client.send("APPEND x");
+        leader.client.offer();
+        leader.replica.sendPending();
+        assertFalse(leader.replica.needsDiskFlush());
+        leader.client.await();
+
+        leader.client.send("ADD " + addresses(2));
+        leader.client.offer();
+        leader.replica.answerClients();
+        leader.replica.sendPending();
+        assertTrue(leader.log.membership().isChanged());
+        assertTrue(leader.replica.needsDiskFlush());
+        cluster.run(1);
+        assertFalse(leader.replica.needsDiskFlush());
+    }
+
+    @Test
+    void learnerDoesNotBlockTheElectionOfAMemberThatHasPromotedIt() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final Member first = cluster.leader(cluster.members);
+        final Member learner = cluster.newNode();
+        first.ask("ADD " + addresses(4));
+        cluster.connect(cluster.members);
+        cluster.stepUntil(() -> first.log.membership().isVoter(4));
+        cluster.cutOff(first);
+
+        // The next leader reaches only the learner, and then dies.
+        final List<Member> others = cluster.except(first, learner);
+        cluster.stepUntil(() -> others.stream().anyMatch(member -> member.replica.isLeader()));
+        final Member second = cluster.leader(others);
+        cluster.cutOff(second, learner);
+        cluster.run(20);
+        cluster.cutOff(second);
+        cluster.connect(cluster.except(second));
+
+        assertStartsWith(":", cluster.leader(cluster.except(second)).ask("APPEND x"));
     }
 }

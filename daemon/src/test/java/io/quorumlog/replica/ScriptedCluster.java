@@ -123,6 +123,14 @@ final class ScriptedCluster {
         }
     }
 
+    /** Runs one member at a time, so that the condition holds before any other member has reacted to its cause. */
+    void stepUntil(final BooleanSupplier condition) {
+        for (int i = 0; !condition.getAsBoolean(); i++) {
+            assertTrue(i < MAX_ITERATIONS, "the condition never holds");
+            members.get(i % members.size()).iterate();
+        }
+    }
+
     /** Runs one iteration per millisecond on each member that is not paused. */
     void run(final int ms) {
         for (int i = 0; i < ms; i++) {

@@ -75,7 +75,8 @@ class ClientSessionAuthTest {
             Command.APPENDIFONCE,
             Command.OUTCOME,
             Command.WRITEREND);
-    private static final Set<Command> FOR_ADMINS = EnumSet.of(Command.TRANSFER, Command.ADD, Command.REMOVE, Command.REPLACE, Command.TRIM);
+    private static final Set<Command> FOR_ADMINS =
+            EnumSet.of(Command.TRANSFER, Command.ADD, Command.REMOVE, Command.REPLACE, Command.TRIM);
 
     private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);
     private final Sessions sessions = FakeClient.sessions(log);

@@ -711,7 +711,7 @@ final class SimNode implements ReplicaEnvironment {
             clocks.fireTimers();
             replica.sendPending();
             if (!replica.isBatching()) {
-                disk.requestFlush(replica.hasUnflushedHardState());
+                disk.requestFlush(replica.needsDiskFlush());
             }
             replica.answerClients();
         } catch (final CrashedHere e) {

@@ -1,6 +1,5 @@
 package io.quorumlog.net.peer;
 
-import java.util.Arrays;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.membership.PeerDirectory;
@@ -12,6 +11,7 @@ import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -216,7 +216,9 @@ final class PeerHandshake {
     }
 
     private boolean isDynamic(final Handshake theirs) {
-        return replica.directory().isDynamic() || theirs.isJoining() || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+        return replica.directory().isDynamic()
+                || theirs.isJoining()
+                || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
     }
 
     /** Whether an incoming connection only checks for a membership change, and there is none. */
