@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.node.offline.OfflineTask;
+import io.quorumlog.node.offline.Survivor;
 import io.quorumlog.node.offline.TrustCopy;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,6 +42,15 @@ final class OfflineFlagsTest {
     }
 
     @Test
+    void survivorTakesTheClusterFromAFlagOrTheEnvironment() {
+        final Map<String, String> environment = Map.of("QUORUMLOG_CLUSTER", "1=a:1:2");
+
+        assertEquals(new Survivor(Path.of("data"), null, "ab", System.in), parse(Map.of(), "--survivor --cluster-id ab"));
+        assertEquals("1=a:1:2", ((Survivor) parse(environment, "--survivor")).cluster().toString());
+        assertEquals("1=b:1:2", ((Survivor) parse(environment, "--survivor --cluster 1=b:1:2")).cluster().toString());
+    }
+
+    @Test
     void nodeIsRunWhereNoneIsAskedFor() {
         assertNull(parse(Map.of(), "--node-id 1 --cluster 1=127.0.0.1:5500:6500"));
     }
@@ -51,6 +61,11 @@ final class OfflineFlagsTest {
             --trust-copy --dump 1 2                   | --trust-copy: can't be combined with --dump
             --trust-copy --verify                     | --trust-copy: can't be combined with --verify
             --trust-copy --node-id 1                  | --node-id: has no meaning with --trust-copy
+            --survivor --verify                       | --survivor: can't be combined with --verify
+            --survivor --node-id 1                    | --node-id: has no meaning with --survivor
+            --survivor --cluster-id                   | --cluster-id: needs a value, ID
+            --cluster-id ab                           | --cluster-id: can only be used with --survivor
+            --verify --cluster 1=a:1:2                | --cluster: has no meaning with --verify
             --verify --node-id 1                      | --node-id: has no meaning with --verify
             --dump 1 2 --idle spin                    | --idle: has no meaning with --dump
             --verify --data-dir=                      | data-dir=
