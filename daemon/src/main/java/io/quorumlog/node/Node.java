@@ -132,8 +132,8 @@ final class Node {
     /** Reports a fatal error and exits; does not return. */
     private void fail(final Throwable thrown) {
         if (thrown instanceof DamagedLogException damage) {
-            processExit.withError(inDirectory(thrown.getMessage()) + "; "
-                    + DamageAdvice.of(orConfigured(damage.members())));
+            processExit.withError(
+                    inDirectory(thrown.getMessage()) + "; " + DamageAdvice.of(orConfigured(damage.members())));
         } else if (thrown instanceof StorageException) {
             processExit.withError(inDirectory(thrown.getMessage()));
         } else if (thrown instanceof Invariant.Contradiction) {

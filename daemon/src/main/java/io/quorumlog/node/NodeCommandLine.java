@@ -96,8 +96,8 @@ final class NodeCommandLine {
         final String given = String.join(" ", unmatched);
         return new ConfigException(
                 given.isEmpty() ? "''" : ConfigException.echo(given),
-                allowed.append(OfflineFlags.VERIFY + ", " + OfflineFlags.DUMP + ", " + OfflineFlags.TRUST_COPY
-                                + ", " + OfflineFlags.SURVIVOR + ", --help, --version")
+                allowed.append(OfflineFlags.VERIFY + ", " + OfflineFlags.DUMP + ", " + OfflineFlags.TRUST_COPY + ", "
+                                + OfflineFlags.SURVIVOR + ", --help, --version")
                         .toString());
     }
 

@@ -45,9 +45,16 @@ final class OfflineFlagsTest {
     void survivorTakesTheClusterFromAFlagOrTheEnvironment() {
         final Map<String, String> environment = Map.of("QUORUMLOG_CLUSTER", "1=a:1:2");
 
-        assertEquals(new Survivor(Path.of("data"), null, "ab", System.in), parse(Map.of(), "--survivor --cluster-id ab"));
-        assertEquals("1=a:1:2", ((Survivor) parse(environment, "--survivor")).cluster().toString());
-        assertEquals("1=b:1:2", ((Survivor) parse(environment, "--survivor --cluster 1=b:1:2")).cluster().toString());
+        assertEquals(
+                new Survivor(Path.of("data"), null, "ab", System.in), parse(Map.of(), "--survivor --cluster-id ab"));
+        assertEquals(
+                "1=a:1:2",
+                ((Survivor) parse(environment, "--survivor")).cluster().toString());
+        assertEquals(
+                "1=b:1:2",
+                ((Survivor) parse(environment, "--survivor --cluster 1=b:1:2"))
+                        .cluster()
+                        .toString());
     }
 
     @Test

@@ -17,7 +17,8 @@ public record NodeIdentity(int nodeId, Membership membership) {
 
     /** This owner with {@code join=true}, which accepts its log whichever members the headers name. */
     public NodeIdentity asJoining() {
-        return new NodeIdentity(nodeId, Membership.joining(nodeId, membership.ids().toArray()));
+        return new NodeIdentity(
+                nodeId, Membership.joining(nodeId, membership.ids().toArray()));
     }
 
     @Override

@@ -43,8 +43,9 @@ public final class OfflineFlags {
                         + " counts as if it had never lost data; use when members are permanently lost")
                 .build());
         spec.addOption(OptionSpec.builder(SURVIVOR)
-                .description("after a majority is permanently lost: make a new cluster whose only member is this stopped"
-                        + " node; shows what may be lost and asks first; takes no setting except data-dir and cluster")
+                .description(
+                        "after a majority is permanently lost: make a new cluster whose only member is this stopped"
+                                + " node; shows what may be lost and asks first; takes no setting except data-dir and cluster")
                 .build());
         spec.addOption(OptionSpec.builder(CLUSTER_ID)
                 .paramLabel("ID")

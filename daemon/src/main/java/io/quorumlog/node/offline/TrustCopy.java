@@ -80,7 +80,9 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
                 throw new StorageException("data directory " + dataDir
                         + ": no leader had ever brought this member up to date, so it can't be trusted");
             }
-            return survey.isCopy() || directory.isCopy(survey) ? survey.identity().asJoining() : null;
+            return survey.isCopy() || directory.isCopy(survey)
+                    ? survey.identity().asJoining()
+                    : null;
         }
     }
 }

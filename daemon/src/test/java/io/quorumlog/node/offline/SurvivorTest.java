@@ -260,7 +260,8 @@ final class SurvivorTest {
             survive(SETTING);
             new ChangedLog(directory, IDENTITY).client("new").close();
 
-            assertContains("--survivor", assertThrows(TailException.class, ahead::poll).getMessage());
+            assertContains(
+                    "--survivor", assertThrows(TailException.class, ahead::poll).getMessage());
         }
         try (CommittedTailer fresh = CommittedTailer.open(directory, 1)) {
             assertEquals(2, fresh.poll().index());
