@@ -11,6 +11,7 @@ import io.quorumlog.codec.record.MembersEntry.Member;
 import io.quorumlog.raft.Membership;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PeerDirectoryTest {
@@ -30,7 +31,7 @@ class PeerDirectoryTest {
                 configured.ids().mapToObj(id -> member(id, "setting")).toList());
     }
 
-    private static String refusal(final PeerDirectory own, final int from, final PeerDirectory theirs) {
+    private static @Nullable String refusal(final PeerDirectory own, final int from, final PeerDirectory theirs) {
         return own.refusal(from, theirs.allIds(), theirs.index(), theirs.isJoining());
     }
 
