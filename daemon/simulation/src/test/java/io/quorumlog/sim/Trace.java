@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import java.util.zip.CRC32;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -8,8 +7,8 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.sim.invariant.ClientRequest;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -92,8 +91,8 @@ final class Trace {
     private static long hashOf(final Object detail) {
         if (detail instanceof byte[] frame) {
             final CRC32 crc = new CRC32(); // Many times faster than Arrays.hashCode.
-crc.update(frame);
-return crc.getValue();
+            crc.update(frame);
+            return crc.getValue();
         }
         if (detail instanceof ClientRequest request) {
             return request.number();
