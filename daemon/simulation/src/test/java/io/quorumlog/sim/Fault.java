@@ -96,13 +96,13 @@ enum Fault {
     SHORT_DISK,
 
     // Operators.
-/** ADD, REMOVE or REPLACE. */
-MEMBERSHIP_CHANGE,
-WRONG_ADDRESS,
-/** A fault is timed to hit a membership change, or a change to hit a readmission. */
-DISRUPTED_CHANGE,
+    /** ADD, REMOVE or REPLACE. */
+    MEMBERSHIP_CHANGE,
+    WRONG_ADDRESS,
+    /** A fault is timed to hit a membership change, or a change to hit a readmission. */
+    DISRUPTED_CHANGE,
 
-// Clients.
+    // Clients.
     TRANSFER,
     /** The log's first entries are given up, as many as somebody likes. */
     TRIM,

@@ -34,8 +34,8 @@ final class FaultPlan {
 
     // The cluster.
     final MembershipPlan membership;
-/** Members and spares; their IDs are 1 to this. */
-final int nodes;
+    /** Members and spares; their IDs are 1 to this. */
+    final int nodes;
 
     final long durationNs;
     final long heartbeatNs;
@@ -159,11 +159,13 @@ final int nodes;
     final Ways ways;
 
     FaultPlan(final long seed, final SimRandom random) {
-membership = MembershipPlan.hasChanges(seed) ? MembershipPlan.draw(seed) : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
-nodes = membership.nodes();
-// Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
-final boolean isFixed = !membership.changes();
-durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND;
+        membership = MembershipPlan.hasChanges(seed)
+                ? MembershipPlan.draw(seed)
+                : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
+        nodes = membership.nodes();
+        // Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
+        final boolean isFixed = !membership.changes();
+        durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND;
         final boolean fast = random.percent(25);
         heartbeatNs = (fast ? 10 : 50) * MILLISECOND;
         electionTimeoutNs = (fast ? 60 : 300) * MILLISECOND;

@@ -1,8 +1,8 @@
 package io.quorumlog.sim;
 
-import java.util.function.IntPredicate;
-import java.util.List;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
 
 /** Lets happen what the plan has switched on, at random times, until everything is healed. */
 final class Faults {
@@ -135,8 +135,10 @@ final class Faults {
 
     /** Whether those that have lost their disks, or soon may for what is damaged, or are new, stay a minority with a member. */
     private boolean mayLoseDisk(final SimNode victim) {
-        final IntPredicate keepsData = member -> member != victim.id() && !simulation.invariants().member(member).isBlank() && !simulation.node(member).disk().isDamaged();
-return simulation.invariants().memberships().thatMayCount().allMatch(each -> each.hasMajority(keepsData));
+        final IntPredicate keepsData = member -> member != victim.id()
+                && !simulation.invariants().member(member).isBlank()
+                && !simulation.node(member).disk().isDamaged();
+        return simulation.invariants().memberships().thatMayCount().allMatch(each -> each.hasMajority(keepsData));
     }
 
     private void stop() {
@@ -217,53 +219,57 @@ return simulation.invariants().memberships().thatMayCount().allMatch(each -> eac
     }
 
     /** A leader has written a membership entry, and nobody has heard of it yet. */
-void onChange(final SimNode leader) {
-if (!disrupts()) {
-return;
-}
-final long lengthNs = random.between(plan.electionTimeoutNs / 4, 3 * plan.electionTimeoutNs);
-switch (random.below(5)) {
-case 0 -> simulation.network().isolate(leader.id(), lengthNs);
-case 1 -> simulation.network().cutSomething();
-case 2 -> leader.crashAfterEffects(random.below(plan.nodes));
-case 3 -> delayFlushes(lengthNs / 2);
-default -> simulation.queue().after(random.waitNs(plan.mostDelayNs), () -> {
-if (!simulation.isHealed()) {
-wipe();
-}
-});
-}
-}
+    void onChange(final SimNode leader) {
+        if (!disrupts()) {
+            return;
+        }
+        final long lengthNs = random.between(plan.electionTimeoutNs / 4, 3 * plan.electionTimeoutNs);
+        switch (random.below(5)) {
+            case 0 -> simulation.network().isolate(leader.id(), lengthNs);
+            case 1 -> simulation.network().cutSomething();
+            case 2 -> leader.crashAfterEffects(random.below(plan.nodes));
+            case 3 -> delayFlushes(lengthNs / 2);
+            default ->
+                simulation.queue().after(random.waitNs(plan.mostDelayNs), () -> {
+                    if (!simulation.isHealed()) {
+                        wipe();
+                    }
+                });
+        }
+    }
 
-/** A new leader may have a change to finish. Its first entry is slow to commit. */
-void onElected() {
-if (!simulation.invariants().memberships().committed().isFinal() && disrupts()) {
-delayFlushes(plan.electionTimeoutNs / 2);
-}
-}
+    /** A new leader may have a change to finish. Its first entry is slow to commit. */
+    void onElected() {
+        if (!simulation.invariants().memberships().committed().isFinal() && disrupts()) {
+            delayFlushes(plan.electionTimeoutNs / 2);
+        }
+    }
 
-/** A blank voter has connected to the leader. Before it is readmitted, there is an election or a change. */
-void onBlankVoter(final SimNode leader) {
-if (!disrupts()) {
-return;
-}
-if (random.percent(50)) {
-pause(leader, 3 * plan.electionTimeoutNs);
-} else {
-delayFlushes(plan.electionTimeoutNs / 4);
-simulation.queue().after(1, simulation.anyOperator(random)::removeAnyMember);
-}
-}
+    /** A blank voter has connected to the leader. Before it is readmitted, there is an election or a change. */
+    void onBlankVoter(final SimNode leader) {
+        if (!disrupts()) {
+            return;
+        }
+        if (random.percent(50)) {
+            pause(leader, 3 * plan.electionTimeoutNs);
+        } else {
+            delayFlushes(plan.electionTimeoutNs / 4);
+            simulation.queue().after(1, simulation.anyOperator(random)::removeAnyMember);
+        }
+    }
 
-private boolean disrupts() {
-return plan.membership.changes() && !simulation.isHealed() && random.percent(plan.membership.disruptedPercent()) && simulation.happens(Fault.DISRUPTED_CHANGE);
-}
+    private boolean disrupts() {
+        return plan.membership.changes()
+                && !simulation.isHealed()
+                && random.percent(plan.membership.disruptedPercent())
+                && simulation.happens(Fault.DISRUPTED_CHANGE);
+    }
 
-private void delayFlushes(final long delayNs) {
-simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(delayNs));
-}
+    private void delayFlushes(final long delayNs) {
+        simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(delayNs));
+    }
 
-/** A member is down: it comes back after a while; at once if it was asked to stop before everything was healed. */
+    /** A member is down: it comes back after a while; at once if it was asked to stop before everything was healed. */
     void onDown(final int member) {
         simulation.queue().after(simulation.isHealed() ? RESTART_NS : random.waitNs(plan.downNs), () -> {
             if (!broken[member]) {
@@ -275,23 +281,27 @@ simulation.members().forEach(id -> simulation.node(id).disk().delayNextFlush(del
     // What stays when everything else is healed.
 
     /** Removed members that are down return only with {@link #mend}, when there is a leader that they must not depose. */
-void keepRemovedMembersAway() {
-for (final int id : simulation.invariants().memberships().committed().removed()) {
-broken[id] = !simulation.node(id).isUp();
-}
-}
+    void keepRemovedMembersAway() {
+        for (final int id : simulation.invariants().memberships().committed().removed()) {
+            broken[id] = !simulation.node(id).isUp();
+        }
+    }
 
-/** Breaks what the plan says stays broken. */
+    /** Breaks what the plan says stays broken. */
     void breakMinority() {
-final List<Integer> members = simulation.members();
-final int size = members.size();
-if (size < 3 || size > MembershipPlan.MAX_SIZE) {
-return; // No member may fail, or a ring would leave no majority.
-}
+        final List<Integer> members = simulation.members();
+        final int size = members.size();
+        if (size < 3 || size > MembershipPlan.MAX_SIZE) {
+            return; // No member may fail, or a ring would leave no majority.
+        }
         final SimNode leader = simulation.leader();
-        final int first = leader != null && plan.leaderStaysBroken && members.contains(leader.id()) ? members.indexOf(leader.id()) : random.below(size);
+        final int first = leader != null && plan.leaderStaysBroken && members.contains(leader.id())
+                ? members.indexOf(leader.id())
+                : random.below(size);
         if (plan.remainder == FaultPlan.Remainder.PAIR_CUT) {
-            final int other = members.get((first + 1) % size); simulation.network().sever(members.get(first), other); simulation.network().sever(other, members.get(first));
+            final int other = members.get((first + 1) % size);
+            simulation.network().sever(members.get(first), other);
+            simulation.network().sever(other, members.get(first));
         } else if (plan.remainder == FaultPlan.Remainder.BRIDGE) {
             simulation.network().sever(Shape.BRIDGE);
         } else if (plan.remainder == FaultPlan.Remainder.RING) {

@@ -1,13 +1,13 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.sim.invariant.ObservedMembership;
-import io.quorumlog.raft.Membership;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.sim.invariant.CommittedLog;
+import io.quorumlog.sim.invariant.ObservedMembership;
 import io.quorumlog.table.ReplicatedTable;
 
 /** Looks at one member: tells the invariants what it writes, is and commits, and counts what comes of it. */
@@ -22,7 +22,7 @@ final class MemberWatch {
     private boolean wiped;
     private boolean hasLostEntries;
     private boolean copied;
-private long membershipIndex;
+    private long membershipIndex;
 
     MemberWatch(final Simulation simulation, final int member) {
         this.simulation = simulation;
@@ -31,18 +31,18 @@ private long membershipIndex;
 
     /** It has written a record. */
     void onRecord(final LogRecord record) {
-final boolean isChange = record.kind() == RecordKind.MEMBERS && role == RoleKind.LEADER;
-if (isChange) {
-simulation.node(member).observe(); // The previous voters decided what is committed so far.
-simulation.faults().onChange(simulation.node(member));
-}
+        final boolean isChange = record.kind() == RecordKind.MEMBERS && role == RoleKind.LEADER;
+        if (isChange) {
+            simulation.node(member).observe(); // The previous voters decided what is committed so far.
+            simulation.faults().onChange(simulation.node(member));
+        }
         final long baseBefore = simulation.invariants().member(member).baseIndex();
         if (RecordKind.isEntry(record.kind())
                 && record.index() <= simulation.invariants().member(member).lastIndex()) {
             simulation.reached(Outcome.ENTRY_SUPERSEDED);
-if (record.index() <= membershipIndex) {
-simulation.reached(Outcome.CHANGE_SUPERSEDED);
-}
+            if (record.index() <= membershipIndex) {
+                simulation.reached(Outcome.CHANGE_SUPERSEDED);
+            }
         }
         simulation.trace(member, writing(record.kind()), 0, record.index(), record.term(), null);
         simulation.invariants().onRecord(member, record);
@@ -73,7 +73,7 @@ simulation.reached(Outcome.CHANGE_SUPERSEDED);
             case RecordKind.CLUSTER -> "writes cluster identity";
             case RecordKind.LEVEL -> "writes level";
             case RecordKind.MEMBERS -> "writes members";
-case RecordKind.TRIM -> "writes trim";
+            case RecordKind.TRIM -> "writes trim";
             case RecordKind.TABLE -> "writes table entry";
             case RecordKind.CHECKPOINT -> "writes checkpoint";
             case RecordKind.FILE_STATE -> "writes file state";
@@ -91,7 +91,7 @@ case RecordKind.TRIM -> "writes trim";
         simulation.invariants().onCommit(member, commitIndex);
         if (committed.lastIndex() > committedBefore) {
             simulation.reached(Outcome.ENTRY_COMMITTED);
-countChange(simulation.invariants().memberships().committedAt(committedBefore));
+            countChange(simulation.invariants().memberships().committedAt(committedBefore));
             if (committed.entry(committedBefore + 1).term()
                     < committed.entry(committed.lastIndex()).term()) {
                 simulation.reached(Outcome.EARLIER_TERM_COMMITTED);
@@ -106,27 +106,27 @@ countChange(simulation.invariants().memberships().committedAt(committedBefore));
     }
 
     private void countChange(final ObservedMembership before) {
-final ObservedMembership after = simulation.invariants().memberships().committed();
-if (after.index() > before.index()) {
-simulation.trace(member, "commits " + after, 0, 0, 0, null);
-}
-if (after.members().size() > before.members().size()) {
-simulation.reached(Outcome.LEARNER_ADDED);
-} else if (after.voters().size() > before.voters().size()) {
-simulation.reached(Outcome.LEARNER_PROMOTED);
-} else if (after.members().size() < before.members().size()) {
-final boolean isReplaced = after.removed().stream().anyMatch(before.replacements()::containsValue);
-simulation.reached(isReplaced ? Outcome.MEMBER_REPLACED : Outcome.MEMBER_REMOVED);
-}
-}
+        final ObservedMembership after = simulation.invariants().memberships().committed();
+        if (after.index() > before.index()) {
+            simulation.trace(member, "commits " + after, 0, 0, 0, null);
+        }
+        if (after.members().size() > before.members().size()) {
+            simulation.reached(Outcome.LEARNER_ADDED);
+        } else if (after.voters().size() > before.voters().size()) {
+            simulation.reached(Outcome.LEARNER_PROMOTED);
+        } else if (after.members().size() < before.members().size()) {
+            final boolean isReplaced = after.removed().stream().anyMatch(before.replacements()::containsValue);
+            simulation.reached(isReplaced ? Outcome.MEMBER_REPLACED : Outcome.MEMBER_REMOVED);
+        }
+    }
 
-/** The membership that it uses and the one that it announces, after a step. Either may be null. */
-void onMembership(final Membership newest, final Membership announced) {
-membershipIndex = newest == null ? 0 : newest.index();
-simulation.invariants().onMembership(member, membershipIndex, announced == null ? 0 : announced.index());
-}
+    /** The membership that it uses and the one that it announces, after a step. Either may be null. */
+    void onMembership(final Membership newest, final Membership announced) {
+        membershipIndex = newest == null ? 0 : newest.index();
+        simulation.invariants().onMembership(member, membershipIndex, announced == null ? 0 : announced.index());
+    }
 
-/** What its log says of itself. */
+    /** What its log says of itself. */
     void onLog(final ReplicaLog log) {
         simulation.invariants().onState(member, log.firstIndex(), log.baseIndex(), log.level());
     }
@@ -151,7 +151,7 @@ simulation.invariants().onMembership(member, membershipIndex, announced == null 
     void onRole(final RoleKind newRole, final long term) {
         if (newRole == RoleKind.LEADER) {
             simulation.reached(Outcome.LEADER_ELECTED);
-simulation.faults().onElected();
+            simulation.faults().onElected();
         } else if (role == RoleKind.LEADER) {
             simulation.reached(Outcome.LEADER_DEPOSED);
         } else if (role == RoleKind.CANDIDATE) {

@@ -34,7 +34,7 @@ final class MembershipLiveness {
         return null;
     }
 
-    /** A removed member stops, unless it dials nobody who could tell it. */
+    /** A removed member stops, unless it knows no current member that could tell it. */
     String runningRemovedMember() {
         for (final int id : invariants.memberships().committed().removed()) {
             final SimNode removed = simulation.node(id);

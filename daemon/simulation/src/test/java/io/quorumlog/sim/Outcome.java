@@ -104,16 +104,16 @@ enum Outcome {
     TABLE_LOADED_IN_SLICES,
     FRESH_READ_ON_FOLLOWER,
 
-LEARNER_ADDED,
-LEARNER_PROMOTED,
-MEMBER_REMOVED,
-MEMBER_REPLACED,
-CHANGE_REFUSED,
-/** Another leader's entry took the place of a membership entry. */
-CHANGE_SUPERSEDED,
-REMOVED_MEMBER_STOPPED,
-/** A founder lost its data after a change, and kept its original setting. */
-BLANK_WITH_STALE_SETTING,
-/** See {@link MembershipLiveness#isMajorityLost}. Only safety is checked in such a run. */
-MAJORITY_LOST_IN_A_CHANGE
+    LEARNER_ADDED,
+    LEARNER_PROMOTED,
+    MEMBER_REMOVED,
+    MEMBER_REPLACED,
+    CHANGE_REFUSED,
+    /** Another leader's entry took the place of a membership entry. */
+    CHANGE_SUPERSEDED,
+    REMOVED_MEMBER_STOPPED,
+    /** A founder lost its data after a change, and kept its original setting. */
+    BLANK_WITH_STALE_SETTING,
+    /** See {@link MembershipLiveness#isMajorityLost}. Only safety is checked in such a run. */
+    MAJORITY_LOST_IN_A_CHANGE
 }

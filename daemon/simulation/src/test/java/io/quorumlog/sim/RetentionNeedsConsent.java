@@ -17,12 +17,11 @@ final class RetentionNeedsConsent {
     private static final String RULE = "RetentionNeedsConsent";
 
     private final int member;
-    
+
     private final Map<Integer, Retained> told = new HashMap<>();
 
     RetentionNeedsConsent(final int member) {
         this.member = member;
-        
     }
 
     void onGreeting(final int from, final MemberSettings settings) {
@@ -43,9 +42,15 @@ final class RetentionNeedsConsent {
     record Disks(boolean wasAnyLow, boolean wasAnyFull) {}
 
     /** @param lastDeletedMs timestamp of the newest client entry that the trim deletes */
-    void onTrim(final List<Integer> voters, final Retained own, final ReplicaLog log, final long lastDeletedMs, final long nowMs, final Disks disks) {
+    void onTrim(
+            final List<Integer> voters,
+            final Retained own,
+            final ReplicaLog log,
+            final long lastDeletedMs,
+            final long nowMs,
+            final Disks disks) {
         final List<Retained> all = new ArrayList<>();
-voters.stream().filter(told::containsKey).map(told::get).forEach(all::add);
+        voters.stream().filter(told::containsKey).map(told::get).forEach(all::add);
         all.add(own);
         if (all.size() < voters.size() && !disks.wasAnyFull()) {
             throw new BrokenInvariant(RULE, "member " + member + " trims, and knows only " + told.keySet());

@@ -11,7 +11,6 @@ final class SimAdmission {
     static boolean dials(final SimNode node, final SimNode other) {
         final PeerDirectory directory = node.directory();
         return directory.isPeer(other.id())
-                
                 && directory.peerAddresses(other.id()).contains(new FakeAddresses().peerAddress(other.id()));
     }
 

@@ -45,7 +45,8 @@ final class SimClusterSetting {
             return;
         }
         final long blank = founders.stream()
-                .filter(each -> each == id || simulation.invariants().member(each).isBlank())
+                .filter(each ->
+                        each == id || simulation.invariants().member(each).isBlank())
                 .count();
         if (membership.isJoining() || 2 * blank >= founders.size() || random.percent(30)) {
             join(simulation.members());

@@ -30,8 +30,8 @@ final class SimDisk extends ForwardingRecordStream {
 
     private int process;
     private boolean flushing;
-/** Added to the duration of the next flush. */
-private long extraFlushNs;
+    /** Added to the duration of the next flush. */
+    private long extraFlushNs;
 
     /** A flush failed. */
     private boolean pagesLost;
@@ -88,8 +88,9 @@ private long extraFlushNs;
         final boolean fails = befalls(Fault.FAILED_FLUSH, plan.failingFlushPerMillion);
         final long covered = stream.lastSeq();
         flushCovers = covered;
-        final long delayNs = extraFlushNs + (slow ? plan.slowFlushNs : random.between(plan.leastFlushNs, plan.mostFlushNs));
-extraFlushNs = 0;
+        final long delayNs =
+                extraFlushNs + (slow ? plan.slowFlushNs : random.between(plan.leastFlushNs, plan.mostFlushNs));
+        extraFlushNs = 0;
         if (slow) {
             simulation.trace(member, "begins a slow flush", 0, 0, 0, null);
             room.onHang();
@@ -118,10 +119,10 @@ extraFlushNs = 0;
     }
 
     void delayNextFlush(final long delayNs) {
-extraFlushNs = delayNs;
-}
+        extraFlushNs = delayNs;
+    }
 
-private boolean befalls(final Fault fault, final int perMillion) {
+    private boolean befalls(final Fault fault, final int perMillion) {
         return !simulation.isHealed() && random.perMillion(perMillion) && simulation.happens(fault);
     }
 
@@ -136,7 +137,7 @@ private boolean befalls(final Fault fault, final int perMillion) {
 
     /** The disk is as fast as it should be again. */
     void heal() {
-extraFlushNs = 0;
+        extraFlushNs = 0;
         if (flushing) {
             endFlush(flushCovers);
         }

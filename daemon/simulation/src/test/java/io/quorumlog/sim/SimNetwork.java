@@ -1,12 +1,12 @@
 package io.quorumlog.sim;
 
-import java.util.List;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.MessageKind;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.replica.MemberSettings;
 import java.util.Arrays;
+import java.util.List;
 import org.agrona.collections.IntIntConsumer;
 
 /**
@@ -34,8 +34,8 @@ final class SimNetwork {
     private final int[][] generation;
     /** By sender and receiver: when the last frame arrives, where order is kept. */
     private final long[][] lastArrivalNs;
-/** By lower and higher ID: whether an attempt to connect is scheduled. Only used where members change. */
-private final boolean[][] isConnecting;
+    /** By lower and higher ID: whether an attempt to connect is scheduled. Only used where members change. */
+    private final boolean[][] isConnecting;
 
     SimNetwork(final Simulation simulation, final SimRandom random) {
         this.simulation = simulation;
@@ -47,7 +47,7 @@ private final boolean[][] isConnecting;
         connected = new boolean[members + 1][members + 1];
         generation = new int[members + 1][members + 1];
         lastArrivalNs = new long[members + 1][members + 1];
-isConnecting = new boolean[members + 1][members + 1];
+        isConnecting = new boolean[members + 1][members + 1];
         if (plan.ways.longestRoundTripNs() > 0 && !simulation.happens(Fault.LONG_WAYS)) {
             plan.ways.forget();
         }
@@ -145,7 +145,8 @@ isConnecting = new boolean[members + 1][members + 1];
 
     // Connections.
 
-    /** A member's process has started, or its peers have changed: it and the others look for each other. */ void lookForPeers(final int member) {
+    /** A member's process has started, or its peers have changed: it and the others look for each other. */
+    void lookForPeers(final int member) {
         for (int other = 1; other <= members; other++) {
             if (other != member) {
                 connectLater(member, other);
@@ -191,19 +192,17 @@ isConnecting = new boolean[members + 1][members + 1];
     }
 
     private void connectLater(final int one, final int other) {
-final int lower = Math.min(one, other);
-final int higher = Math.max(one, other);
-if (isConnecting[lower][higher]) {
-return;
-}
-isConnecting[lower][higher] = plan.membership.changes();
+        final int lower = Math.min(one, other);
+        final int higher = Math.max(one, other);
+        if (isConnecting[lower][higher]) {
+            return;
+        }
+        isConnecting[lower][higher] = plan.membership.changes();
         final long roundTripNs = plan.ways.ns(one, other) + plan.ways.ns(other, one);
-        simulation
-                .queue()
-                .after(roundTripNs + random.between(plan.leastDelayNs, RECONNECT_NS), () -> {
-isConnecting[lower][higher] = false;
-connect(one, other);
-});
+        simulation.queue().after(roundTripNs + random.between(plan.leastDelayNs, RECONNECT_NS), () -> {
+            isConnecting[lower][higher] = false;
+            connect(one, other);
+        });
     }
 
     private void connect(final int one, final int other) {
@@ -212,14 +211,17 @@ connect(one, other);
                 || !simulation.node(other).isUp()) {
             return; // Who starts later tries anew.
         }
-if (!SimAdmission.dials(simulation.node(one), simulation.node(other)) && !SimAdmission.dials(simulation.node(other), simulation.node(one))) {
-return;
-}
+        if (!SimAdmission.dials(simulation.node(one), simulation.node(other))
+                && !SimAdmission.dials(simulation.node(other), simulation.node(one))) {
+            return;
+        }
         if (isCut(one, other) || isCut(other, one)) {
             connectLater(one, other);
             return;
         }
-        if (!SimAdmission.admits(simulation.node(one), simulation.node(other)) || isRefused(one, other) || isRefused(other, one)) {
+        if (!SimAdmission.admits(simulation.node(one), simulation.node(other))
+                || isRefused(one, other)
+                || isRefused(other, one)) {
             connectLater(one, other);
             return;
         }
@@ -229,16 +231,24 @@ return;
         generation[other][one]++;
         // An end that has not noticed that the one before is gone learns it now. Greeted is told before anything
         // arrives.
-        simulation.node(one).onReconnection(other, simulation.node(other).settings(), simulation.node(other).wipes()); final MemberSettings settings = simulation.node(one).settings();
-final int wipes = simulation.node(one).wipes();
+        simulation
+                .node(one)
+                .onReconnection(
+                        other,
+                        simulation.node(other).settings(),
+                        simulation.node(other).wipes());
+        final MemberSettings settings = simulation.node(one).settings();
+        final int wipes = simulation.node(one).wipes();
         final long wayNs = plan.ways.ns(one, other);
         if (wayNs == 0) {
-            simulation.node(other).onReconnection(one, settings, wipes); return;
+            simulation.node(other).onReconnection(one, settings, wipes);
+            return;
         }
         final int ofGeneration = generation[other][one];
         simulation.queue().after(wayNs, () -> {
             if (ofGeneration == generation[other][one]) {
-                simulation.node(other).onReconnection(one, settings, wipes); }
+                simulation.node(other).onReconnection(one, settings, wipes);
+            }
         });
     }
 
@@ -259,13 +269,16 @@ final int wipes = simulation.node(one).wipes();
     /** Cuts some ways for a time, as the plan has it. */
     void cutSomething() {
         if (plan.partialCuts && random.percent(50)) {
-            final int one = simulation.anyNode(random); final int other = simulation.anyNode(random);
+            final int one = simulation.anyNode(random);
+            final int other = simulation.anyNode(random);
             if (one != other && simulation.happens(Fault.PARTIAL_CUT)) {
                 cutWay(one, other, random.waitNs(plan.cutLengthNs));
             }
         } else if (plan.shapes && random.percent(50)) {
             // Of three members a ring reaches all, and a star is a bridge.
-            final Shape shape = simulation.members().size() <= 3 ? Shape.BRIDGE : Shape.values()[random.below(Shape.values().length)];
+            final Shape shape = simulation.members().size() <= 3
+                    ? Shape.BRIDGE
+                    : Shape.values()[random.below(Shape.values().length)];
             if (simulation.happens(shape.fault())) {
                 final long lengthNs = random.waitNs(plan.cutLengthNs);
                 separate(shape, (one, other) -> cutWay(one, other, lengthNs));
@@ -279,7 +292,12 @@ final int wipes = simulation.node(one).wipes();
     }
 
     private void separate(final Shape shape, final IntIntConsumer cutter) {
-        final List<Integer> ids = simulation.members(); final int[] places = random.order(ids.size()); for (int one = 0; one < places.length; one++) { for (int other = one + 1; other < places.length; other++) { if (!shape.joins(one, other, places.length)) { cutter.accept(ids.get(places[one] - 1), ids.get(places[other] - 1));
+        final List<Integer> ids = simulation.members();
+        final int[] places = random.order(ids.size());
+        for (int one = 0; one < places.length; one++) {
+            for (int other = one + 1; other < places.length; other++) {
+                if (!shape.joins(one, other, places.length)) {
+                    cutter.accept(ids.get(places[one] - 1), ids.get(places[other] - 1));
                 }
             }
         }

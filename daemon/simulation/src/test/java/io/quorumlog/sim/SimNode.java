@@ -1,6 +1,5 @@
 package io.quorumlog.sim;
 
-import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
@@ -13,7 +12,7 @@ import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.Recovery;
-import io.quorumlog.raft.Membership;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.replica.KnownPeers;
@@ -73,13 +72,13 @@ final class SimNode implements ReplicaEnvironment {
 
     private int timeouts = 1;
     private boolean isAbsent;
-/** A spare runs only after an operator has set it up. */
-private boolean isCommissioned;
-/** Whether it was told that it was removed. It never starts again. */
-private boolean isRetired;
+    /** A spare runs only after an operator has set it up. */
+    private boolean isCommissioned;
+    /** Whether it was told that it was removed. It never starts again. */
+    private boolean isRetired;
 
-private final SimClusterSetting clusterSetting;
-private int directoryVersion;
+    private final SimClusterSetting clusterSetting;
+    private int directoryVersion;
 
     private Retained retained;
     private KnownPeers knownPeers = KnownPeers.NONE;
@@ -133,10 +132,10 @@ private int directoryVersion;
         program = plan.firstLevel;
         retained = new Retained(plan.retainBytes, plan.retainMs, plan.retainFreeBytes);
         consent = new RetentionNeedsConsent(id);
-clusterSetting = new SimClusterSetting(simulation, id, random);
-isCommissioned = plan.membership.founders().contains(id);
+        clusterSetting = new SimClusterSetting(simulation, id, random);
+        isCommissioned = plan.membership.founders().contains(id);
         config = config(1);
-        
+
         final PeerLimits limits = new PeerLimits(plan.maxEntryBytes);
         reader = new FrameReader(limits);
         received = new UnsafeBuffer(new byte[limits.maxFrameBytes()]);
@@ -204,8 +203,8 @@ isCommissioned = plan.membership.founders().contains(id);
         }
 
         clusterSetting.onStart();
-config = config(timeouts);
-identity = new NodeIdentity(id, config.membership());
+        config = config(timeouts);
+        identity = new NodeIdentity(id, config.membership());
         paused = false;
         stopping = false;
         isTransferring = false;
@@ -236,7 +235,7 @@ identity = new NodeIdentity(id, config.membership());
                 disk.finishRepair();
             }
             simulation.invariants().onRestart(id, log.commitWatermark());
-simulation.invariants().member(id).joining(config.membership().isJoining());
+            simulation.invariants().member(id).joining(config.membership().isJoining());
             final SimRandom timeouts = random.split();
             replica = new Replica(
                     config,
@@ -251,24 +250,26 @@ simulation.invariants().member(id).joining(config.membership().isJoining());
         }
         clocks = new SimClockLinks(simulation, this, replica);
         directoryVersion = directory().version();
-simulation.network().lookForPeers(id); wake(); }
+        simulation.network().lookForPeers(id);
+        wake();
+    }
 
-/** Sets up a spare and starts it. */
-void commission() {
-if (!isCommissioned) {
-isCommissioned = true;
-clusterSetting.onCommissioned();
-start();
-}
-}
+    /** Sets up a spare and starts it. */
+    void commission() {
+        if (!isCommissioned) {
+            isCommissioned = true;
+            clusterSetting.onCommissioned();
+            start();
+        }
+    }
 
-/** Its machine is down until everything is healed. */
-void goAway() {
-if (isUp()) {
-isAbsent = true;
-crash("its machine fails");
-}
-}
+    /** Its machine is down until everything is healed. */
+    void goAway() {
+        if (isUp()) {
+            isAbsent = true;
+            crash("its machine fails");
+        }
+    }
 
     private void beginLongAbsence() {
         if (!simulation.isHealed() && simulation.happens(Fault.LONG_ABSENCE)) {
@@ -305,7 +306,13 @@ crash("its machine fails");
             wasAnyLow |= simulation.node(member).disk().room().wasShort();
             wasAnyFull |= simulation.node(member).disk().room().wasFull();
         }
-        consent.onTrim(simulation.invariants().memberships().of(simulation.invariants().member(id)).voters(), retained,
+        consent.onTrim(
+                simulation
+                        .invariants()
+                        .memberships()
+                        .of(simulation.invariants().member(id))
+                        .voters(),
+                retained,
                 log,
                 simulation.invariants().member(id).entry(lastDeleted).timestampMs(),
                 latestStampMs,
@@ -367,7 +374,9 @@ crash("its machine fails");
             if (!disk.isDamaged()) {
                 throw e;
             }
-            if (e.lastIntactIndex() > 0 && random.percent(60)) { cutOff(e); if (random.percent(70) && clusterSetting.membership().equals(config.membership())) {
+            if (e.lastIntactIndex() > 0 && random.percent(60)) {
+                cutOff(e);
+                if (random.percent(70) && clusterSetting.membership().equals(config.membership())) {
                     return recover();
                 }
                 trace("dies before it has written that down", 0, null);
@@ -405,7 +414,7 @@ crash("its machine fails");
         simulation.reached(Outcome.DAMAGE_CUT_OFF);
         disk.cutOff(damage.position());
         watch.onLoss();
-clusterSetting.onDataLost();
+        clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -455,7 +464,7 @@ clusterSetting.onDataLost();
         crash("its disk is replaced");
         disk.restoreCopy();
         watch.onCopy();
-clusterSetting.onDataLost();
+        clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -463,7 +472,7 @@ clusterSetting.onDataLost();
         disk.wipe();
         forgetPeers();
         watch.onWipe();
-clusterSetting.onDataLost();
+        clusterSetting.onDataLost();
         wipes++;
     }
 
@@ -517,7 +526,7 @@ clusterSetting.onDataLost();
         disk.heal();
         clock.heal();
         resume();
-commission();
+        commission();
         start();
     }
 
@@ -537,8 +546,8 @@ commission();
     void resume() {
         if (isUp() && paused) {
             trace("resumes", 0, null);
-// A leader that is being removed may abort an overdue transfer and start the next one in the same turn.
-isTransferring &= !simulation.plan().membership.changes();
+            // A leader that is being removed may abort an overdue transfer and start the next one in the same turn.
+            isTransferring &= !simulation.plan().membership.changes();
             paused = false;
             wake();
         }
@@ -585,33 +594,41 @@ isTransferring &= !simulation.plan().membership.changes();
     /** A connection to another member stands or is gone. */
     void onConnection(final int other, final boolean up) {
         peerInput(() -> setConnected(other, up));
-}
+    }
 
-private void setConnected(final int other, final boolean up) {
-if (believedConnected[other] != up) { trace(up ? "is connected to" : "loses", other, null); believedConnected[other] = up; simulation.invariants().member(id).connected(other, up); clocks.onConnection(other, up); replica.onPeerConnection(other, up); } }
+    private void setConnected(final int other, final boolean up) {
+        if (believedConnected[other] != up) {
+            trace(up ? "is connected to" : "loses", other, null);
+            believedConnected[other] = up;
+            simulation.invariants().member(id).connected(other, up);
+            clocks.onConnection(other, up);
+            replica.onPeerConnection(other, up);
+        }
+    }
 
-/** Another node's handshake says that this one was removed. */
-void onToldOfRemoval(final int reporter) {
-peerInput(() -> replica.onRemoved(reporter));
-}
+    /** Another node's handshake says that this one was removed. */
+    void onToldOfRemoval(final int reporter) {
+        peerInput(() -> replica.onRemoved(reporter));
+    }
 
-/** Does what {@code PeerLinks} does: dials new peers, and tells and disconnects removed ones. */
-private void followDirectory() {
-for (int other = 1; other < believedConnected.length; other++) {
-if (believedConnected[other] && directory().isRemoved(other)) {
-if (simulation.network().reaches(id, other) && random.percent(80)) {
-simulation.node(other).onToldOfRemoval(id);
-}
-simulation.network().breakConnection(id, other);
-setConnected(other, false);
-wake();
-}
-}
-if (directory().version() != directoryVersion && simulation.plan().membership.changes()) {
-directoryVersion = directory().version();
-simulation.network().lookForPeers(id);
-}
-}
+    /** Does what {@code PeerLinks} does: dials new peers, and tells and disconnects removed ones. */
+    private void followDirectory() {
+        for (int other = 1; other < believedConnected.length; other++) {
+            if (believedConnected[other] && directory().isRemoved(other)) {
+                if (simulation.network().reaches(id, other) && random.percent(80)) {
+                    simulation.node(other).onToldOfRemoval(id);
+                }
+                simulation.network().breakConnection(id, other);
+                setConnected(other, false);
+                wake();
+            }
+        }
+        if (directory().version() != directoryVersion
+                && simulation.plan().membership.changes()) {
+            directoryVersion = directory().version();
+            simulation.network().lookForPeers(id);
+        }
+    }
 
     /** A new connection stands; the one before may have gone unnoticed. */
     void onReconnection(final int other, final MemberSettings settings, final int theirWipes) {
@@ -619,11 +636,18 @@ simulation.network().lookForPeers(id);
         peerInput(() -> {
             theirLevels[other] = settings.speaks();
             consent.onGreeting(other, settings);
-simulation.invariants().onHandshake(id, other, settings.blank() && simulation.node(other).wipes() == theirWipes);
+            simulation
+                    .invariants()
+                    .onHandshake(
+                            id,
+                            other,
+                            settings.blank() && simulation.node(other).wipes() == theirWipes);
             replica.onPeerGreeting(other, settings);
-if (settings.blank() && role() == RoleKind.LEADER && directory().members().isVoter(other)) {
-simulation.faults().onBlankVoter(this);
-}
+            if (settings.blank()
+                    && role() == RoleKind.LEADER
+                    && directory().members().isVoter(other)) {
+                simulation.faults().onBlankVoter(this);
+            }
         });
         onConnection(other, true);
     }
@@ -658,7 +682,8 @@ simulation.faults().onBlankVoter(this);
         // To keep a disk from filling, it rises without a member that is away, unless that one is known to be old.
         final boolean isUrgent = IntStream.rangeClosed(1, simulation.plan().nodes)
                 .anyMatch(member -> simulation.node(member).disk().room().wasFull());
-        for (final int other : simulation.members()) { final boolean objects = believedConnected[other]
+        for (final int other : simulation.members()) {
+            final boolean objects = believedConnected[other]
                     ? theirLevels[other] < level
                     : !isUrgent || knownPeers.levels().getOrDefault(other, level) < level;
             if (other != id && objects) {
@@ -765,7 +790,7 @@ simulation.faults().onBlankVoter(this);
             isFiringTimers = false;
             clocks.fireTimers();
             replica.sendPending();
-followDirectory();
+            followDirectory();
             if (!replica.isBatching()) {
                 disk.requestFlush(replica.needsDiskFlush());
             }
@@ -789,7 +814,7 @@ followDirectory();
         observe();
         watch.onLog(log);
         watch.onTable(replica.table());
-watch.onMembership(log.membership(), directory().settled());
+        watch.onMembership(log.membership(), directory().settled());
         refuseOldMembers();
         checkThatTransfersEnd();
         checkThatGatheringEnds();
@@ -836,7 +861,7 @@ watch.onMembership(log.membership(), directory().settled());
     }
 
     /** Tells the invariants what it has committed. */
-void observe() {
+    void observe() {
         watch.onCommit(replica.commitIndex());
     }
 
@@ -884,16 +909,16 @@ void observe() {
     }
 
     @Override
-public void onRemoved(final int reporter) {
-if (!simulation.invariants().memberships().committed().removed().contains(id)) {
-throw new BrokenInvariant("ToldTruth", "member " + id + " is told by " + reporter + " that it was removed");
-}
-trace("is told that it was removed by", reporter, null);
-simulation.reached(Outcome.REMOVED_MEMBER_STOPPED);
-isRetired = true;
-}
+    public void onRemoved(final int reporter) {
+        if (!simulation.invariants().memberships().committed().removed().contains(id)) {
+            throw new BrokenInvariant("ToldTruth", "member " + id + " is told by " + reporter + " that it was removed");
+        }
+        trace("is told that it was removed by", reporter, null);
+        simulation.reached(Outcome.REMOVED_MEMBER_STOPPED);
+        isRetired = true;
+    }
 
-@Override
+    @Override
     public KnownPeers knownPeers() {
         return knownPeers;
     }
@@ -966,10 +991,10 @@ isRetired = true;
     }
 
     PeerDirectory directory() {
-return replica.directory();
-}
+        return replica.directory();
+    }
 
-ReplicaLog log() {
+    ReplicaLog log() {
         return log;
     }
 

@@ -56,18 +56,18 @@ final class SimOperator {
         final Change change = open != null && random.percent(70) ? open : next();
         if (change != null && simulation.happens(Fault.MEMBERSHIP_CHANGE)) {
             send(change, random.percent(90) ? anyLeader() : caller.anyMember());
-prepareMachines(change);
+            prepareMachines(change);
         }
     }
 
     /** Abandons its current request for a REMOVE. */
-void removeAnyMember() {
-if (!simulation.isHealed() && simulation.leader() != null) {
-send(new Change(anyOf(simulation.members()), 0, null), anyLeader());
-}
-}
+    void removeAnyMember() {
+        if (!simulation.isHealed() && simulation.leader() != null) {
+            send(new Change(anyOf(simulation.members()), 0, null), anyLeader());
+        }
+    }
 
-boolean isAnswered() {
+    boolean isAnswered() {
         return caller.isIdle();
     }
 
@@ -79,7 +79,9 @@ boolean isAnswered() {
             return true;
         }
         if (caller.isIdle() && simulation.leader() != null) {
-            send(new Change(0, id, ADDRESSES.peerAddress(id)), simulation.leader().id());
+            send(
+                    new Change(0, id, ADDRESSES.peerAddress(id)),
+                    simulation.leader().id());
         }
         return false;
     }
@@ -146,7 +148,8 @@ boolean isAnswered() {
             simulation.queue().after(delayNs, simulation.node(change.added())::commission);
         }
         final boolean mayFail = committed().voters().size() > 2
-                && simulation.members().stream().allMatch(id -> simulation.node(id).isUp());
+                && simulation.members().stream()
+                        .allMatch(id -> simulation.node(id).isUp());
         if (change.removed() != 0 && mayFail && random.percent(15) && simulation.happens(Fault.LONG_ABSENCE)) {
             simulation.node(change.removed()).goAway();
         }

@@ -25,7 +25,7 @@ import java.util.List;
 final class Simulation {
     private static final int LIVENESS_TIMEOUTS = 12;
     private static final int SETTLING_TIMEOUTS = 4;
-private static final int OPERATORS = 2;
+    private static final int OPERATORS = 2;
     private static final int SUCCESSION_TIMEOUTS = 4;
     private static final int SUCCESSION_ROUND_TRIPS = 6;
     private static final long LOOK_NS = 5_000_000;
@@ -60,9 +60,9 @@ private static final int OPERATORS = 2;
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
-private final MembershipLiveness membershipLiveness;
+    private final MembershipLiveness membershipLiveness;
 
-private boolean healed;
+    private boolean healed;
     private long step;
     private long lastStep = Long.MAX_VALUE;
     private int occurrences;
@@ -104,10 +104,10 @@ private boolean healed;
         if (writerPlan.failovers()) {
             queue.at(0, new SimFailovers(this, ++id, random.split())::step);
         }
-while (plan.membership.changes() && operators.size() < OPERATORS) {
-operators.add(new SimOperator(this, ++id, random.split()));
-}
-membershipLiveness = new MembershipLiveness(this, operators);
+        while (plan.membership.changes() && operators.size() < OPERATORS) {
+            operators.add(new SimOperator(this, ++id, random.split()));
+        }
+        membershipLiveness = new MembershipLiveness(this, operators);
     }
 
     /**
@@ -126,19 +126,19 @@ membershipLiveness = new MembershipLiveness(this, operators);
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
             operators.forEach(operator -> queue.at(0, operator::step));
-faults.start();
+            faults.start();
             runUntil(plan.durationNs);
             healed = true;
             for (final SimClient client : clients) {
                 client.stop();
             }
             faults.keepRemovedMembersAway();
-heal();
+            heal();
             plan.ways.shorten(BLANK_SHARE);
-if (plan.membership.changes() && !finishChanges()) {
-reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
-return;
-}
+            if (plan.membership.changes() && !finishChanges()) {
+                reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
+                return;
+            }
             comeToBeWhole();
             plan.ways.shorten(SOUND_SHARE);
             faults.breakMinority();
@@ -154,9 +154,9 @@ return;
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
             if (members().size() > 2) {
-comeToBeSucceeded();
-}
-invariants.atEnd();
+                comeToBeSucceeded();
+            }
+            invariants.atEnd();
         } catch (final Ended e) {
             throw e;
         } catch (final Error | RuntimeException e) {
@@ -198,28 +198,30 @@ invariants.atEnd();
         network.heal();
         for (final SimNode node : nodes) {
             if (!faults.isBroken(node.id())) {
-node.heal();
-}
-}
-}
+                node.heal();
+            }
+        }
+    }
 
-/** Every step of a change takes bounded time. Returns false if the cluster cannot be expected to continue. */
-private boolean finishChanges() {
-runUntil(queue.nowNs() + plan.electionTimeoutNs); // Requests may still be in flight.
-long progressNs = queue.nowNs();
-long index = 0;
-for (String why = membershipLiveness.unfinishedChange(); why != null; why = membershipLiveness.unfinishedChange()) {
-if (invariants.memberships().committed().index() > index) {
-index = invariants.memberships().committed().index();
-progressNs = queue.nowNs();
-}
-if (isOverdue(progressNs) && membershipLiveness.isMajorityLost()) {
-return false;
-}
-lookAgain(progressNs, why);
-}
-return true;
-}
+    /** Every step of a change takes bounded time. Returns false if the cluster cannot be expected to continue. */
+    private boolean finishChanges() {
+        runUntil(queue.nowNs() + plan.electionTimeoutNs); // Requests may still be in flight.
+        long progressNs = queue.nowNs();
+        long index = 0;
+        for (String why = membershipLiveness.unfinishedChange();
+                why != null;
+                why = membershipLiveness.unfinishedChange()) {
+            if (invariants.memberships().committed().index() > index) {
+                index = invariants.memberships().committed().index();
+                progressNs = queue.nowNs();
+            }
+            if (isOverdue(progressNs) && membershipLiveness.isMajorityLost()) {
+                return false;
+            }
+            lookAgain(progressNs, why);
+        }
+        return true;
+    }
 
     /**
      * All are connected, so that who is blank is brought up to date: without that, a minority's failure could leave no
@@ -300,7 +302,8 @@ return true;
 
     /** Whether a member that is not sound had begun a later term: then it deposes the leader when it comes back. */
     private boolean isAnyMemberAhead(final long term) {
-        for (final int id : members()) { if (invariants.member(id).term() > term) {
+        for (final int id : members()) {
+            if (invariants.member(id).term() > term) {
                 return true;
             }
         }
@@ -325,10 +328,11 @@ return true;
     }
 
     private boolean isOverdue(final long sinceNs) {
-return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
-}
+        return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
+    }
 
-private void lookAgain(final long sinceNs, final String why) { if (isOverdue(sinceNs)) {
+    private void lookAgain(final long sinceNs, final String why) {
+        if (isOverdue(sinceNs)) {
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);
         }
@@ -353,7 +357,9 @@ private void lookAgain(final long sinceNs, final String why) { if (isOverdue(sin
     /** Why the cluster is not at rest, or null. */
     private String unrest() {
         final List<SimNode> members = members().stream().map(this::node).toList();
-int leaders = 0; long term = 0; for (final SimNode node : members) {
+        int leaders = 0;
+        long term = 0;
+        for (final SimNode node : members) {
             if (!node.isUp()) {
                 return "member " + node.id() + " is down";
             }
@@ -363,7 +369,8 @@ int leaders = 0; long term = 0; for (final SimNode node : members) {
         if (leaders != 1) {
             return leaders + " leaders";
         }
-        for (final SimNode node : members) { if (node.term() != term) {
+        for (final SimNode node : members) {
+            if (node.term() != term) {
                 return "member " + node.id() + " is in term " + node.term() + ", others in " + term;
             }
         }
@@ -380,12 +387,13 @@ int leaders = 0; long term = 0; for (final SimNode node : members) {
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
         }
-        for (final SimNode node : members) { if (!node.isTableReady()) {
+        for (final SimNode node : members) {
+            if (!node.isTableReady()) {
                 return "the table of member " + node.id() + " is not ready";
             }
         }
         final String removed = membershipLiveness.runningRemovedMember();
-return removed != null ? removed : invariants.difference();
+        return removed != null ? removed : invariants.difference();
     }
 
     // What happens.
@@ -468,23 +476,23 @@ return removed != null ? removed : invariants.difference();
         return nodes[id - 1];
     }
 
-SimOperator anyOperator(final SimRandom random) {
-return operators.get(random.below(OPERATORS));
-}
+    SimOperator anyOperator(final SimRandom random) {
+        return operators.get(random.below(OPERATORS));
+    }
 
-/** The voters and learners of the newest committed membership. */
-List<Integer> members() {
-return invariants.memberships().committed().members();
-}
+    /** The voters and learners of the newest committed membership. */
+    List<Integer> members() {
+        return invariants.memberships().committed().members();
+    }
 
-/** A random member, or now and then a node that is not a member yet or no longer. */
-int anyNode(final SimRandom random) {
-if (plan.membership.changes() && !healed && random.percent(15)) {
-return 1 + random.below(plan.nodes);
-}
-final List<Integer> members = members();
-return members.get(random.below(members.size()));
-}
+    /** A random member, or now and then a node that is not a member yet or no longer. */
+    int anyNode(final SimRandom random) {
+        if (plan.membership.changes() && !healed && random.percent(15)) {
+            return 1 + random.below(plan.nodes);
+        }
+        final List<Integer> members = members();
+        return members.get(random.below(members.size()));
+    }
 
     /** The member that leads, as it believes itself, in the highest term; null if none does. */
     SimNode leader() {

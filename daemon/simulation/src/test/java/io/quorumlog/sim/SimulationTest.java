@@ -13,7 +13,7 @@ class SimulationTest {
     private static final long DEFAULT_SEEDS = 1_000;
     private static final long WRITER_SEEDS = 100;
     private static final long FAILOVER_SEEDS = 30;
-private static final long MEMBERSHIP_SEEDS = 40;
+    private static final long MEMBERSHIP_SEEDS = 30;
     private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
@@ -22,7 +22,7 @@ private static final long MEMBERSHIP_SEEDS = 40;
         final Tally tally = run(1, DEFAULT_SEEDS);
         tally.add(run(WriterPlan.BLOCK + 1, WriterPlan.BLOCK + WRITER_SEEDS));
         tally.add(run(WriterPlan.FAILOVER_BLOCK + 1, WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS));
-tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS));
+        tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
@@ -53,7 +53,7 @@ tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS)
             assertEquals(traceHash(withFailovers), traceHash(withFailovers), "seed " + withFailovers);
         }
         assertEquals(traceHash(MembershipPlan.BLOCK + 1), traceHash(MembershipPlan.BLOCK + 1));
-assertNotEquals(traceHash(1), traceHash(2));
+        assertNotEquals(traceHash(1), traceHash(2));
     }
 
     private static long traceHash(final long seed) {

@@ -59,7 +59,7 @@ final class Tally {
         }
         for (final Outcome outcome : Outcome.values()) {
             // That one is tolerated, not sought.
-if (outcomes[outcome.ordinal()] == 0 && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE) {
+            if (outcomes[outcome.ordinal()] == 0 && outcome != Outcome.MAJORITY_LOST_IN_A_CHANGE) {
                 missing.add(outcome);
             }
         }

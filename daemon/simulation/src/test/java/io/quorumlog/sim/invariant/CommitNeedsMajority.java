@@ -10,18 +10,18 @@ import io.quorumlog.raft.RoleKind;
  */
 final class CommitNeedsMajority extends SimulationInvariant {
     private final ObservedMember[] members;
-private final Memberships memberships;
-/** The newest membership in the log of the member that is committing. */
-private ObservedMembership counting;
+    private final Memberships memberships;
+    /** The newest membership in the log of the member that is committing. */
+    private ObservedMembership counting;
 
     CommitNeedsMajority(final ObservedMember[] members, final Memberships memberships) {
-this.memberships = memberships;
+        this.memberships = memberships;
         this.members = members;
     }
 
     @Override
     void onCommit(final ObservedMember member, final long commitIndex) {
-counting = memberships.of(member);
+        counting = memberships.of(member);
         if (member.role() == RoleKind.LEADER && member.termAt(commitIndex) != member.roleTerm()) {
             throw broken(member + " commits " + member.entry(commitIndex) + " of an earlier term by counting");
         }
@@ -29,12 +29,12 @@ counting = memberships.of(member);
 
     @Override
     void onCommitted(final ObservedEntry entry) {
-if (!counting.hasMajority(id -> holds(members[id - 1], entry))) {
-throw broken(entry + " is committed, but not on the disks of a majority of " + counting);
-}
-}
+        if (!counting.hasMajority(id -> holds(members[id - 1], entry))) {
+            throw broken(entry + " is committed, but not on the disks of a majority of " + counting);
+        }
+    }
 
-private static boolean holds(final ObservedMember member, final ObservedEntry entry) {
-return !member.isBlank() && member.isDurable(entry.index()) && member.holds(entry) || member.hasLost(entry);
-}
+    private static boolean holds(final ObservedMember member, final ObservedEntry entry) {
+        return !member.isBlank() && member.isDurable(entry.index()) && member.holds(entry) || member.hasLost(entry);
+    }
 }

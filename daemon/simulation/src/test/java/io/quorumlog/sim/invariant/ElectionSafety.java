@@ -1,10 +1,10 @@
 package io.quorumlog.sim.invariant;
 
-import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.PeerMessage;
+import io.quorumlog.codec.peer.VoteReply;
+import io.quorumlog.raft.RoleKind;
 import java.util.HashSet;
 import java.util.Set;
-import io.quorumlog.raft.RoleKind;
 import org.agrona.collections.Long2LongHashMap;
 
 /** At most one leader can be elected in a given term (thesis figure 3.2, 3.4); nor is one elected twice.
@@ -14,38 +14,41 @@ final class ElectionSafety extends SimulationInvariant {
 
     private record Vote(long term, int voter, int candidate) {}
 
-private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
-private final Set<Vote> votes = new HashSet<>();
-private final Set<Vote> blankVotes = new HashSet<>();
-private final Memberships memberships;
+    private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
+    private final Set<Vote> votes = new HashSet<>();
+    private final Set<Vote> blankVotes = new HashSet<>();
+    private final Memberships memberships;
 
-ElectionSafety(final Memberships memberships) {
-this.memberships = memberships;
-}
+    ElectionSafety(final Memberships memberships) {
+        this.memberships = memberships;
+    }
 
-@Override
-void onSend(final ObservedMember member, final int to, final PeerMessage message) {
-if (message instanceof VoteReply reply && reply.isGranted() && !reply.isPreVote() && !reply.isInquiry()) {
-(member.isBlank() ? blankVotes : votes).add(new Vote(reply.term(), member.id(), to));
-}
-}
+    @Override
+    void onSend(final ObservedMember member, final int to, final PeerMessage message) {
+        if (message instanceof VoteReply reply && reply.isGranted() && !reply.isPreVote() && !reply.isInquiry()) {
+            (member.isBlank() ? blankVotes : votes).add(new Vote(reply.term(), member.id(), to));
+        }
+    }
 
     @Override
     void onRole(final ObservedMember member, final RoleKind role, final long term) {
         final ObservedMembership membership = memberships.of(member);
-if (role != RoleKind.FOLLOWER && !membership.voters().contains(member.id())) {
-throw broken(member + " campaigns, but is not among the " + membership);
-}
-if (role == RoleKind.LEADER) {
+        if (role != RoleKind.FOLLOWER && !membership.voters().contains(member.id())) {
+            throw broken(member + " campaigns, but is not among the " + membership);
+        }
+        if (role == RoleKind.LEADER) {
             final long other = leaders.put(term, member.id());
             if (other != NONE) {
-                throw broken("term " + term + " has leaders " + other + " and " + member.id()); }
-if (!membership.hasMajority(id -> id == member.id() || counts(new Vote(term, id, member.id()), membership))) {
-throw broken(member + " is elected without a majority of " + membership);
-}
-} }
+                throw broken("term " + term + " has leaders " + other + " and " + member.id());
+            }
+            if (!membership.hasMajority(
+                    id -> id == member.id() || counts(new Vote(term, id, member.id()), membership))) {
+                throw broken(member + " is elected without a majority of " + membership);
+            }
+        }
+    }
 
-private boolean counts(final Vote vote, final ObservedMembership membership) {
-return votes.contains(vote) || !membership.isChanged() && blankVotes.contains(vote);
-}
+    private boolean counts(final Vote vote, final ObservedMembership membership) {
+        return votes.contains(vote) || !membership.isChanged() && blankVotes.contains(vote);
+    }
 }

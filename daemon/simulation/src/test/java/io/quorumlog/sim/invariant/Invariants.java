@@ -1,7 +1,6 @@
 package io.quorumlog.sim.invariant;
 
 import io.quorumlog.codec.peer.MembersMessage;
-import java.util.List;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.record.Level;
@@ -11,6 +10,7 @@ import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteOrder;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Everything that is seen of the cluster, and all rules. Each method throws {@link BrokenInvariant} where one does not hold. */
@@ -33,11 +33,12 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final ObservedMember[] members;
-private final Memberships memberships;
+    private final Memberships memberships;
     private final SimulationInvariant[] rules;
 
-    /** @param members the number of nodes, including spares; ids are 1 to this */ public Invariants(final int members, final List<Integer> founders) {
-memberships = new Memberships(committed, founders);
+    /** @param members the number of nodes, including spares; ids are 1 to this */
+    public Invariants(final int members, final List<Integer> founders) {
+        memberships = new Memberships(committed, founders);
         this.members = new ObservedMember[members];
         for (int i = 0; i < members; i++) {
             this.members[i] = new ObservedMember(i + 1);
@@ -49,9 +50,9 @@ memberships = new Memberships(committed, founders);
             new LeaderCompleteness(committed),
             new StateMachineSafety(committed),
             new CommitNeedsMajority(this.members, memberships),
-new OneChangeAtATime(memberships),
-new MembershipFollowsLog(memberships),
-new BlankMembersAndChanges(this.members, memberships),
+            new OneChangeAtATime(memberships),
+            new MembershipFollowsLog(memberships),
+            new BlankMembersAndChanges(this.members, memberships),
             new MonotoneState(),
             new PromisesAreDurable(),
             new FlushedIsKept(committed),
@@ -79,10 +80,10 @@ new BlankMembersAndChanges(this.members, memberships),
     }
 
     public Memberships memberships() {
-return memberships;
-}
+        return memberships;
+    }
 
-public ObservedMember member(final int id) {
+    public ObservedMember member(final int id) {
         return members[id - 1];
     }
 
@@ -98,9 +99,9 @@ public ObservedMember member(final int id) {
                 rule.onEntry(member, entry);
             }
             member.append(entry);
-if (entry.kind() == RecordKind.MEMBERS) {
-memberships.onWritten(entry);
-}
+            if (entry.kind() == RecordKind.MEMBERS) {
+                memberships.onWritten(entry);
+            }
         } else if (record.kind() == RecordKind.FILE_HEADER) {
             onFileHeader(member, record);
         } else if (record.kind() == RecordKind.FILE_STATE) {
@@ -214,20 +215,21 @@ memberships.onWritten(entry);
     }
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */
-public void onMembership(final int id, final long newestIndex, final long announcedIndex) {
-for (final SimulationInvariant rule : rules) {
-rule.onMembership(member(id), newestIndex, announcedIndex);
-}
-}
+    public void onMembership(final int id, final long newestIndex, final long announcedIndex) {
+        for (final SimulationInvariant rule : rules) {
+            rule.onMembership(member(id), newestIndex, announcedIndex);
+        }
+    }
 
-/** @param isOtherBlank whether the handshake says so, and describes the other node's current disk */
-public void onHandshake(final int id, final int other, final boolean isOtherBlank) {
-for (final SimulationInvariant rule : rules) {
-rule.onHandshake(member(id), other, isOtherBlank);
-}
-}
+    /** @param isOtherBlank whether the handshake says so, and describes the other node's current disk */
+    public void onHandshake(final int id, final int other, final boolean isOtherBlank) {
+        for (final SimulationInvariant rule : rules) {
+            rule.onHandshake(member(id), other, isOtherBlank);
+        }
+    }
 
-public void onSend(final int id, final int to, final PeerMessage message) { if (message instanceof ReadIndexMessage || message instanceof MembersMessage) {
+    public void onSend(final int id, final int to, final PeerMessage message) {
+        if (message instanceof ReadIndexMessage || message instanceof MembersMessage) {
             return; // It has no term, and promises nothing about the sender's disk.
         }
         final ObservedMember member = member(id);
@@ -255,7 +257,8 @@ public void onSend(final int id, final int to, final PeerMessage message) { if (
     /** Members that are blank, by their disks. */
     public int blankMembers() {
         int count = 0;
-        for (final int id : memberships.committed().members()) { count += member(id).isBlank() ? 1 : 0;
+        for (final int id : memberships.committed().members()) {
+            count += member(id).isBlank() ? 1 : 0;
         }
         return count;
     }
@@ -348,7 +351,9 @@ public void onSend(final int id, final int to, final PeerMessage message) { if (
 
     /** Why the members' logs are not all the same and committed, or null. */
     public String difference() {
-        for (final int id : memberships.committed().members()) { final ObservedMember member = member(id); if (member.commitIndex() != committed.lastIndex() || member.lastIndex() != committed.lastIndex()) {
+        for (final int id : memberships.committed().members()) {
+            final ObservedMember member = member(id);
+            if (member.commitIndex() != committed.lastIndex() || member.lastIndex() != committed.lastIndex()) {
                 return member + ", committed are " + committed.lastIndex();
             }
         }

@@ -21,8 +21,6 @@ public final class Memberships {
         }
     }
 
-    
-
     /** The newest committed one. */
     public ObservedMembership committed() {
         return committedAt(log.lastIndex());
@@ -56,7 +54,8 @@ public final class Memberships {
     public ObservedMembership of(final ObservedMember member) {
         ObservedMembership newest = committedAt(member.baseIndex());
         for (final ObservedMembership each : written) {
-            if (each.index() <= member.lastIndex() && each.index() > Math.max(newest.index(), member.baseIndex())
+            if (each.index() <= member.lastIndex()
+                    && each.index() > Math.max(newest.index(), member.baseIndex())
                     && member.termAt(each.index()) == each.term()) {
                 newest = each;
             }

@@ -1,8 +1,8 @@
 package io.quorumlog.sim.invariant;
 
-import java.util.BitSet;
 import io.quorumlog.raft.RoleKind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /** A member as it is seen from outside: its log and hard state by the records that it wrote, its role by what it says. */
@@ -43,8 +43,8 @@ public final class ObservedMember {
     private long durableBeforeRestart;
 
     private boolean restarting;
-private boolean joining;
-private final BitSet connected = new BitSet();
+    private boolean joining;
+    private final BitSet connected = new BitSet();
 
     /** The end of its log was cut off, and none of its records says so: what it kept may say that it is not blank. */
     private boolean lossUnrecorded;
@@ -171,24 +171,24 @@ private final BitSet connected = new BitSet();
     }
 
     /** Sets whether its process has the setting {@code join}. */
-public void joining(final boolean isJoining) {
-joining = isJoining;
-}
+    public void joining(final boolean isJoining) {
+        joining = isJoining;
+    }
 
-boolean isJoining() {
-return joining;
-}
+    boolean isJoining() {
+        return joining;
+    }
 
-/** Sets whether its process believes that it is connected to another node. */
-public void connected(final int other, final boolean up) {
-connected.set(other, up);
-}
+    /** Sets whether its process believes that it is connected to another node. */
+    public void connected(final int other, final boolean up) {
+        connected.set(other, up);
+    }
 
-boolean isConnectedTo(final int other) {
-return connected.get(other);
-}
+    boolean isConnectedTo(final int other) {
+        return connected.get(other);
+    }
 
-// What Invariants has seen.
+    // What Invariants has seen.
 
     void onRecord() {
         lastSeq++;
@@ -276,7 +276,7 @@ return connected.get(other);
     /** Forgets everything: what survived a crash is read from the disk anew, and all of that is durable. */
     void restart() {
         restarting = true;
-connected.clear();
+        connected.clear();
         durableBeforeRestart = durableSeq;
         durableSeq = 0;
         hardStateSeq = 0;

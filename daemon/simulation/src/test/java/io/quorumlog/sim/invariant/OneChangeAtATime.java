@@ -33,7 +33,8 @@ final class OneChangeAtATime extends SimulationInvariant {
         }
         final boolean remembersAll = next.removed().containsAll(previous.removed())
                 && previous.members().stream()
-                        .allMatch(id -> next.members().contains(id) || next.removed().contains(id));
+                        .allMatch(id ->
+                                next.members().contains(id) || next.removed().contains(id));
         if (!remembersAll || next.members().stream().anyMatch(next.removed()::contains)) {
             throw broken(change + ", with the removed IDs " + next.removed());
         }

@@ -29,12 +29,12 @@ abstract class SimulationInvariant {
     void onCommitted(final ObservedEntry entry) {}
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */
-void onMembership(final ObservedMember member, final long newestIndex, final long announcedIndex) {}
+    void onMembership(final ObservedMember member, final long newestIndex, final long announcedIndex) {}
 
-/** A member reads the handshake of a new connection. */
-void onHandshake(final ObservedMember member, final int other, final boolean isOtherBlank) {}
+    /** A member reads the handshake of a new connection. */
+    void onHandshake(final ObservedMember member, final int other, final boolean isOtherBlank) {}
 
-/** A member sends a message. */
+    /** A member sends a message. */
     void onSend(final ObservedMember member, final int to, final PeerMessage message) {}
 
     /** A member has come up again; what it shows is what its disk kept. */
