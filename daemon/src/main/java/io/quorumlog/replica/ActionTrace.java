@@ -23,8 +23,8 @@ import io.quorumlog.raft.RoleKind;
  *
  * <table>
  * <caption>Actions</caption>
- * <tr><td>Restart</td><td>the process has come up; what it found: votedFor, blank, lostEntries, copy, commitIndex, the log's
- * terms</td></tr>
+ * <tr><td>Restart</td><td>the process has come up; what it found: the membership, joining (the setting
+ * {@code join}), votedFor, blank, lostEntries, copy, commitIndex, the log's terms</td></tr>
  * <tr><td>HandleRequestVoteRequest, …Response, HandleAppendEntriesRequest, …Response, HandleTimeoutNowRequest</td>
  * <td>a message came; the lines up to the next input show its effects, and a stale message has none</td></tr>
  * <tr><td>Durable</td><td>the records up to a number are on disk</td></tr>
@@ -37,6 +37,8 @@ import io.quorumlog.raft.RoleKind;
  * <tr><td>NoConflictAppendEntriesRequest, ConflictAppendEntriesRequest</td><td>a follower appends, or supersedes what
  * stood at an index and behind it</td></tr>
  * <tr><td>BeginLog</td><td>a follower gives up its log, and begins it anew behind a leader's entry</td></tr>
+ * <tr><td>AdoptMembership</td><td>the previous line has changed the log's newest membership: members, learners,
+ * removed, membersIndex</td></tr>
  * <tr><td>AdvanceCommitIndex</td><td></td></tr>
  * <tr><td>RequestVote, RequestPreVote, InquireVote, AppendEntries, StartLog, TimeoutNow, Reply</td><td>a message
  * leaves, or is lost</td></tr>
@@ -53,6 +55,10 @@ final class ActionTrace extends CoreTrace {
     private final TraceOutput output;
     private final TraceLines lines;
     private final int memberId;
+    private final Membership configured;
+    /** The membership that the trace has named last. */
+    private Membership membership;
+
     private long term;
     /** The action of the entries that have been appended in a row and are not written yet; null if there are none. */
     private String appending;
@@ -64,14 +70,17 @@ final class ActionTrace extends CoreTrace {
     private long requestedRound;
     private long confirmedRound;
 
-    ActionTrace(final int memberId, final Membership members, final ReplicaLog log, final TraceOutput output) {
+    ActionTrace(final int memberId, final Membership configured, final ReplicaLog log, final TraceOutput output) {
         super(log);
         this.memberId = memberId;
+        this.configured = configured;
         this.output = output;
         lines = new TraceLines(memberId);
         term = log.term();
+        membership = newestMembership();
         begin("Restart")
-                .field("members", members.ids().toArray())
+                .membership(membership)
+                .fieldIfSet("joining", configured.isJoining())
                 .field("votedFor", log.votedFor())
                 .field("blank", log.isBlank())
                 .field("lostEntries", log.hasLostEntries())
@@ -122,8 +131,8 @@ final class ActionTrace extends CoreTrace {
     }
 
     @Override
-    void onGreeting(final int member, final boolean blank) {
-        begin("Greet").field("peer", member).field("blank", blank);
+    void onGreeting(final int member, final boolean blank, final boolean haveMembersChanged) {
+        begin("Greet").field("peer", member).field("blank", blank).fieldIfSet("membersChanged", haveMembersChanged);
         end();
     }
 
@@ -177,6 +186,21 @@ final class ActionTrace extends CoreTrace {
         count = 1;
         entryTerm = newEntryTerm;
         firstRecord = record;
+    }
+
+    /** Called after each change to the log's entries, because any of them may set or supersede a membership. */
+    void followMembership() {
+        final Membership newest = newestMembership();
+        if (!newest.equals(membership)) {
+            membership = newest;
+            begin("AdoptMembership").membership(newest);
+            end();
+        }
+    }
+
+    private Membership newestMembership() {
+        final Membership logged = log.membership();
+        return logged == null ? configured : logged;
     }
 
     void onHardState(

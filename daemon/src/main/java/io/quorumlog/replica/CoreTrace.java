@@ -32,7 +32,7 @@ class CoreTrace {
 
     void onDurable(final long recordSeq) {}
 
-    void onGreeting(final int member, final boolean blank) {}
+    void onGreeting(final int member, final boolean blank, final boolean haveMembersChanged) {}
 
     void onConnection(final int member, final boolean up) {}
 

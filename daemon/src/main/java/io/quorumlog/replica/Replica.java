@@ -303,7 +303,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void onPeerGreeting(final int member, final MemberSettings settings) {
-        trace.onGreeting(member, settings.blank());
+        trace.onGreeting(member, settings.blank(), settings.haveMembersChanged());
         levels.onGreeting(member, settings, nowNs);
         peers.onGreeting(member, settings);
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());

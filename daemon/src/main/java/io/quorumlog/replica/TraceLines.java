@@ -8,13 +8,15 @@ import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.TimeoutNow;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
+import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
+import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
  * The lines of a trace. Each is a JSON object: the member, the line's number, the action, the member's term, and what
  * is needed to judge the action. A message is an object with the fields of raft.tla. It reads the same, to the last
- * byte, where it is sent and where it is handled. Allocates only to grow.
+ * byte, where it is sent and where it is handled. Allocates only to grow, and for a membership.
  */
 final class TraceLines {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(16 << 10);
@@ -68,6 +70,23 @@ final class TraceLines {
             item(value);
         }
         return endList();
+    }
+
+    /** Omits the flag unless it is set, so that only clusters that change their members have it in their traces. */
+    TraceLines fieldIfSet(final String name, final boolean value) {
+        return value ? field(name, true) : this;
+    }
+
+    /** Writes all members. The other fields are omitted for the founders. */
+    TraceLines membership(final Membership membership) {
+        field("members", membership.ids().toArray());
+        if (!membership.isChanged() && !membership.isJoining()) {
+            return this;
+        }
+        final List<Integer> removed = membership.isChanged() ? membership.entry().removed() : List.of();
+        field("learners", membership.ids().filter(id -> !membership.isVoter(id)).toArray());
+        field("removed", removed.stream().mapToInt(Integer::intValue).toArray());
+        return field("membersIndex", membership.index());
     }
 
     /** The terms of a log's entries, as runs: a term, and how many entries in a row have it, and so on. */

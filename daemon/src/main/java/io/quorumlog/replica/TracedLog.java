@@ -73,6 +73,7 @@ final class TracedLog implements RaftLog {
             final int length) {
         log.appendEntry(kind, hasMore, term, timestampMs, payload, offset, length);
         trace.onAppended("ClientRequest", log.lastIndex(), term, log.lastRecordSeq());
+        trace.followMembership();
     }
 
     @Override
@@ -89,12 +90,14 @@ final class TracedLog implements RaftLog {
                 entry.index(),
                 entry.term(),
                 log.lastRecordSeq());
+        trace.followMembership();
     }
 
     @Override
     public void installSnapshot(final LogRecord state) {
         log.installSnapshot(state);
         trace.onBegun(state.index(), state.term(), log.lastRecordSeq());
+        trace.followMembership();
     }
 
     @Override

@@ -29,12 +29,15 @@ final class Elections {
         Rule.TERM_NEVER_FALLS.require(
                 next.term() == member.term() + 1, "a campaign begins one term above " + member.term());
         Rule.VOTE_IS_ASKED_FOR.require(next.votedFor() == member.id, "a candidate votes for itself");
+        Rule.ONLY_VOTERS_CAMPAIGN.require(
+                member.membership.voters().contains(member.id), "the voters are " + member.membership.voters());
+        requireTakesPart(member);
         Rule.TRANSFER_IS_WANTED.require(
                 !member.isTransfer || member.preVotes.contains(member.leader),
                 "it has pre-votes of " + member.preVotes + ", not of leader " + member.leader);
         Rule.PRE_VOTE_BEFORE_CAMPAIGN.require(
-                member.role == Member.Role.PRE_CANDIDATE && member.preVotes.size() >= member.votesNeeded(),
-                "it is a " + member.role + " with pre-votes of " + member.preVotes);
+                member.role == Member.Role.PRE_CANDIDATE && member.winsWith(member.preVotes),
+                "it is a " + member.role + " with pre-votes of " + member.preVotes + ", and the voters are " + member.membership.voters());
         Rule.BLANK_ONLY_FOUNDS.require(
                 !member.state.blank() || !member.hasHeardOfLog || member.log.lastIndex() > 0,
                 "it has no log, and there is one");
@@ -87,15 +90,21 @@ final class Elections {
             Rule.BLANK_ONLY_FOUNDS.require(
                     member.state.blank() && !member.hasHeardOfLog, "the candidate has no log, and there is one");
         } else if (member.state.blank() && !request.flag("mblank")) {
-            final long others = member.inquiryGrants.entrySet().stream()
-                    .filter(grant -> grant.getValue() == candidate && grant.getKey() != candidate)
-                    .count();
+            final boolean haveAllAgreed = member.membership.areAllVoters(voter -> voter == member.id
+                    || voter == candidate
+                    || member.inquiryGrants.getOrDefault(voter, HardState.NOBODY) == candidate);
             Rule.BLANK_VOTE_IS_INQUIRED.require(
-                    others == member.size - 2, "of the others only these have said yes: " + member.inquiryGrants);
+                    haveAllAgreed, "of the others only these have said yes: " + member.inquiryGrants);
         }
     }
 
+    private static void requireTakesPart(final Member member) {
+        Rule.BLANK_ABSTAINS_AFTER_CHANGE.require(
+                !member.state.blank() || !member.hasHeardOfChange, "it takes part in an election");
+    }
+
     private static void requireUpToDate(final Member member, final TraceLine request) {
+        requireTakesPart(member);
         Rule.LOST_ENTRIES_NO_VOTE.require(!member.hasLostEntries, "it has lost entries");
         final long lastTerm = request.number("mlastLogTerm");
         final long lastIndex = request.number("mlastLogIndex");
@@ -148,7 +157,7 @@ final class Elections {
     private void becomeLeader(final Member member) {
         Rule.ROLE_FITS.require(member.role == Member.Role.CANDIDATE, "it is a " + member.role);
         Rule.LEADER_HAS_MAJORITY.require(
-                member.votes.size() >= member.votesNeeded(), "beside its own it has the votes of " + member.votes);
+                member.winsWith(member.votes), "beside its own it has the votes of " + member.votes + ", and the voters are " + member.membership.voters());
         Rule.TERM_IS_DURABLE.require(
                 member.disk.hardState().equals(member.state), "on disk is " + member.disk.hardState());
         history.onElected(member);

@@ -138,6 +138,11 @@ final class History {
         }
     }
 
+    /** Returns the term of a committed entry, or {@link TermRuns#NO_ENTRY} if no trace shows it. */
+    long committedTermAt(final long index) {
+        return committed.termAt(index);
+    }
+
     /** A log begins behind an entry. */
     void requireBegin(final long index, final long term) {
         Rule.BEGINS_BEHIND_COMMITTED.require(

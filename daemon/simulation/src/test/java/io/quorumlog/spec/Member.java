@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /** What is known of one member's process: raft.tla's variables, and what it has handled in its term. */
 final class Member {
@@ -15,7 +16,7 @@ final class Member {
     }
 
     final int id;
-    int size;
+    Membership membership = Membership.NONE;
     long seq;
     HardState state = HardState.NONE;
     Role role = Role.FOLLOWER;
@@ -31,6 +32,12 @@ final class Member {
     boolean hasLostEntries;
     /** Whether a log is known to exist somewhere; matters while blank. */
     boolean hasHeardOfLog;
+    /** Whether this process is joining, or has seen or heard of a membership entry; matters while blank. */
+    boolean hasHeardOfChange;
+    /** The connected nodes that were blank in their handshake, and have not replied otherwise since. */
+    final Set<Integer> connectedBlank = new HashSet<>();
+    /** By node: the index of the membership that was the newest when it connected, in this member's time as leader. */
+    final Map<Integer, Long> membershipAtConnect = new HashMap<>();
     /** By member: whether it said that it is blank as the connection began. */
     final Map<Integer, Boolean> greeted = new HashMap<>();
     /** By candidate: its newest request of a pre-vote. */
@@ -70,13 +77,15 @@ final class Member {
         return state.term();
     }
 
-    int majority() {
-        return size / 2 + 1;
+    void adopt(final Membership next) {
+        membership = next;
+        hasHeardOfChange |= next.isChanged();
     }
 
     /** The process is a new one: it remembers what is on its disk. */
     void restart(final TraceLine line, final HardState found, final TermRuns foundLog) {
-        size = line.numbers("members").length;
+        hasHeardOfChange = line.isSet("joining");
+        adopt(Membership.of(line));
         state = found;
         log = foundLog;
         disk = new Disk(found, foundLog.copy());
@@ -86,8 +95,21 @@ final class Member {
         hasHeardOfLog = log.lastIndex() > 0;
         input = null;
         greeted.clear();
+        connectedBlank.clear();
         preVoteRequests.clear();
         beginTerm();
+    }
+
+    void connect(final int peer) {
+        final boolean isBlank = greeted.getOrDefault(peer, false);
+        match.remove(peer); // It may lead to a process that holds less than the one before.
+        blankFollowers.put(peer, isBlank);
+        membershipAtConnect.put(peer, membership.index());
+        if (isBlank) {
+            connectedBlank.add(peer);
+        } else {
+            connectedBlank.remove(peer);
+        }
     }
 
     /** Forgets what belonged to an earlier term. */
@@ -115,6 +137,8 @@ final class Member {
         rounds.clear();
         blankFollowers.clear();
         blankFollowers.putAll(greeted);
+        membershipAtConnect.clear();
+        greeted.keySet().forEach(peer -> membershipAtConnect.put(peer, membership.index()));
     }
 
     /** Whether a vote request is that of a member that has no log, and would found a cluster. */
@@ -122,9 +146,10 @@ final class Member {
         return request.flag("mblank") && request.number("mlastLogIndex") == 0;
     }
 
-    /** Votes beside its own that it needs: a majority's, or all if it is blank and has a log. */
-    int votesNeeded() {
-        return (state.blank() && log.lastIndex() > 0 ? size : majority()) - 1;
+    /** Whether these votes and its own suffice: a majority of the voters, or all if it is blank and has a log. */
+    boolean winsWith(final Set<Integer> granted) {
+        final IntPredicate agrees = voter -> voter == id || granted.contains(voter);
+        return state.blank() && log.lastIndex() > 0 ? membership.areAllVoters(agrees) : membership.isMajority(agrees);
     }
 
     // Messages.
@@ -137,6 +162,11 @@ final class Member {
                 || type.equals("StartLogRequest")
                 || type.equals("RequestVoteRequest") && !isFounder(line)) {
             hasHeardOfLog = true;
+        }
+        final boolean reportsBlankness = type.equals("AppendEntriesResponse")
+                || type.equals("RequestVoteResponse") && line.number("minquiryAbout") == 0;
+        if (reportsBlankness && !line.flag("mblank")) {
+            connectedBlank.remove(line.source());
         }
         absorb();
     }
@@ -203,7 +233,10 @@ final class Member {
         } else if (requestedTerm == term() && inquiredAbout != 0) {
             inquiryGrants.put(from, inquiredAbout);
         } else if (requestedTerm == term() && role == Role.CANDIDATE) {
-            votes.add(from);
+            // A blank voter that does not know of the change may have inquired of the wrong members.
+            if (!input.flag("mblank") || !membership.isChanged()) {
+                votes.add(from);
+            }
         }
     }
 

@@ -1,14 +1,14 @@
 package io.quorumlog.spec;
 
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 
 /** The rules of entries, commits and reads (thesis 3.5, 3.6.2, 3.8, 6.4, 10.2.1). */
 final class Replication {
     private final History history;
-    /** Whether all that made the entries of a member's log has been told. */
-    private final Predicate<Member> isWhole;
+    /** Whether the traces show where all entries so far have come from. */
+    private final BooleanSupplier isWhole;
 
-    Replication(final History history, final Predicate<Member> isWhole) {
+    Replication(final History history, final BooleanSupplier isWhole) {
         this.history = history;
         this.isWhole = isWhole;
     }
@@ -69,7 +69,7 @@ final class Replication {
                             + member.verifiedIndex());
         }
         put(member, line, index, last - index + 1);
-        if (isWhole.test(member)) {
+        if (isWhole.getAsBoolean()) {
             history.requireMade(member.log, index);
         }
     }
@@ -86,7 +86,7 @@ final class Replication {
         Rule.CONSISTENCY_CHECK.require(
                 message.number("mbaseIndex") == baseIndex && message.number("mbaseTerm") == baseTerm,
                 "the message names another begin");
-        if (isWhole.test(member)) {
+        if (isWhole.getAsBoolean()) {
             history.requireBegin(baseIndex, baseTerm);
         }
         Rule.BEGINS_ANEW_WITHOUT_THE_ENTRY.require(
@@ -126,13 +126,9 @@ final class Replication {
     }
 
     private static void requireMajority(final Member leader, final long index) {
-        int holders = leader.disk.durableIndex() >= index ? 1 : 0;
-        for (final int follower : leader.match.keySet()) {
-            holders += leader.countedMatch(follower) >= index ? 1 : 0;
-        }
         Rule.COMMIT_BY_MAJORITY.require(
-                holders >= leader.majority(),
-                holders + " of " + leader.size + " hold it: its disk " + leader.disk.durableIndex() + ", the others "
+                leader.membership.isMajority(voter -> (voter == leader.id ? leader.disk.durableIndex() : leader.countedMatch(voter)) >= index),
+                "too few of the voters " + leader.membership.voters() + " hold it: its disk " + leader.disk.durableIndex() + ", the others "
                         + leader.match + ", blank are " + leader.blankFollowers);
         Rule.COMMIT_OWN_TERM.require(
                 leader.log.termAt(index) == leader.term(), "the entry is of term " + leader.log.termAt(index));
@@ -140,13 +136,11 @@ final class Replication {
 
     private static void confirmRead(final Member member, final long round) {
         Rule.ROLE_FITS.require(member.role == Member.Role.LEADER, "it is a " + member.role);
-        int answers = 1;
-        for (final long answered : member.rounds.values()) {
-            answers += answered >= round ? 1 : 0;
-        }
+        final boolean isAnswered = member.membership.isMajority(voter -> voter == member.id || member.rounds.getOrDefault(voter, 0L) >= round);
+        final boolean isOnlyVoter = member.membership.areAllVoters(voter -> voter == member.id);
         Rule.READ_IS_CONFIRMED.require(
-                round <= member.sentRound && answers >= member.majority(),
-                answers + " have answered round " + round + ", with its own answer; begun is " + member.sentRound);
+                isOnlyVoter || round <= member.sentRound && isAnswered,
+                "the voters are " + member.membership.voters() + ", the answered rounds " + member.rounds + ", and the newest round is " + member.sentRound);
         Rule.READ_IS_CONFIRMED.require(
                 member.commitIndex >= member.firstIndexOfTerm,
                 "the term begins with " + member.firstIndexOfTerm + ", committed is " + member.commitIndex);
@@ -198,6 +192,11 @@ final class Replication {
                     match >= member.firstIndexOfTerm
                             || member.isFounding && member.commitIndex < member.firstIndexOfTerm,
                     "the term begins with " + member.firstIndexOfTerm + ", the follower holds " + match);
+            // Later changes do not matter: the leader knew by then that the follower is blank.
+            final long change = member.membershipAtConnect.getOrDefault(message.destination(), 0L);
+            Rule.BLANKNESS_OUTLASTS_CHANGE.require(
+                    Math.min(member.commitIndex, match) >= change,
+                    "the change is entry " + change + ", the commit index is " + member.commitIndex + ", and the follower holds " + match);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.quorumlog.spec;
 
+import java.util.function.Supplier;
+
 /** What a trace must not contradict, with the place in the thesis (Ongaro, 2014) that demands it. */
 public enum Rule {
     TRACE_IS_WHOLE("-", "lines follow one another without a gap, in the process' own words"),
@@ -42,10 +44,24 @@ public enum Rule {
     RECOVERS_WHAT_WAS_DURABLE(
             "3.8", "a process comes up with all that was on disk, in the order in which it was written"),
 
+    MEMBERSHIP_FOLLOWS_LOG("4.1", "a member uses the newest membership in its log or snapshot, committed or not"),
+    CHANGE_AFTER_OWN_COMMIT(
+            "4.1, corrected in 2015", "a leader changes the membership only after committing an entry of its term"),
+    ONE_CHANGE_AT_A_TIME("4.1", "a leader changes the membership only after the previous change is committed"),
+    ONE_VOTER_PER_CHANGE("4.1", "a membership change adds or removes at most one voter"),
+    NO_CHANGE_WITH_BLANK_VOTER("-", "the voters do not change while one of the new set is connected and known to be blank"),
+    TWO_FOUNDERS_RECORD_FIRST("-", "one of two founders is removed only after both have a membership entry"),
+    IDS_ARE_NOT_REUSED("-", "a membership lists all former members as removed, and admits none of them again"),
+    ONLY_VOTERS_CAMPAIGN("4.2.1", "a node campaigns only if it is a voter of its newest membership"),
+
     BLANK_SAYS_SO("-", "who has lost its disk says so in all that others would count"),
     BLANK_VOTE_IS_INQUIRED("-", "who has lost its disk votes for a log only when all others say that it may"),
     LOST_ENTRIES_NO_VOTE("-", "who knows that it lost entries votes for nobody, and says of nobody that others may"),
     BLANK_ONLY_FOUNDS("-", "who has no log leads, and is voted for, only where nobody is known to have one"),
+    BLANK_ABSTAINS_AFTER_CHANGE(
+            "-", "a blank member that is joining, or knows of a membership change, neither votes nor campaigns"),
+    BLANKNESS_OUTLASTS_CHANGE(
+            "-", "a blank member is readmitted only once it has the membership of when it connected, and that is committed"),
     BLANKNESS_ENDS_WHOLE(
             "-", "blankness ends by the word of a leader whose first entry, or more, the member holds on disk");
 
@@ -66,6 +82,13 @@ public enum Rule {
     void require(final boolean holds, final String otherwise) {
         if (!holds) {
             throw new Violation(this, otherwise);
+        }
+    }
+
+    /** For a rule that is checked so often that building its message would be slow. */
+    void require(final boolean holds, final Supplier<String> otherwise) {
+        if (!holds) {
+            throw new Violation(this, otherwise.get());
         }
     }
 }

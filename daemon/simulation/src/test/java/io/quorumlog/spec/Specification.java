@@ -37,6 +37,10 @@ public final class Specification {
     private final History history = new History();
     private final Elections elections;
     private final Replication replication;
+    private final MembershipChanges changes = new MembershipChanges(history);
+    /** Whether every message so far came from a traced node, so that the traces show the origin of every entry. */
+    private boolean isWhole = true;
+
     private long lines;
 
     /** @param traced the members that write a trace: what comes from others is taken on trust */
@@ -44,7 +48,7 @@ public final class Specification {
         this.traced = Set.copyOf(traced);
         this.world = world;
         elections = new Elections(history);
-        replication = new Replication(history, this::isWhole);
+        replication = new Replication(history, () -> isWhole);
     }
 
     /**
@@ -89,6 +93,11 @@ public final class Specification {
         Rule.TRACE_IS_WHOLE.require(
                 line.seq() == member.seq + 1, "the line before had number " + member.seq + " of this process");
         member.seq = line.seq();
+        if (line.action().equals("AdoptMembership")) {
+            changes.adopt(member, Membership.of(line));
+            return;
+        }
+        changes.requireFollowsLog(member);
         if (elections.acceptHardState(member, line)) {
             return;
         }
@@ -111,14 +120,14 @@ public final class Specification {
         final HardState found = HardState.of(line);
         final TermRuns log = line.log();
         final boolean isFirst = member.seq == 0;
-        if (!isFirst && isWhole(member)) {
+        if (!isFirst && isWhole) {
             history.requireBegin(log.firstIndex() - 1, log.termAt(log.firstIndex() - 1));
         }
         final boolean isWiped = found.equals(HardState.NONE) && log.lastIndex() == 0;
         final boolean isDamaged = line.flag("lostEntries") && log.sameUpTo(member.log, 1) == log.lastIndex();
         Rule.BLANK_SAYS_SO.require(found.blank() || !line.flag("lostEntries"), "it has lost entries");
         // A log that was blank when it was copied does not say that it is a copy.
-        final boolean isCopy = line.flag("copy") || world.restoresCopies() && found.blank();
+        final boolean isCopy = line.isSet("copy") || world.restoresCopies() && found.blank();
         Rule.BLANK_SAYS_SO.require(found.blank() || !isCopy, "its disk is an older copy");
         if (!isFirst && !isWiped && !isDamaged && !isCopy && !member.disk.mayLeave(found, log)) {
             Rule.RECOVERS_WHAT_WAS_DURABLE.require(
@@ -131,6 +140,7 @@ public final class Specification {
         member.restart(line, found, log);
         member.seq = line.seq();
         history.onCommitted(member, 0, commitIndex);
+        changes.restart(member, world.losesLastTurn());
     }
 
     /** All that the trace tells of is there, and more, which the turn may have written in which the process was killed. */
@@ -152,13 +162,10 @@ public final class Specification {
             case "Greet" -> {
                 member.greeted.put((int) line.number("peer"), line.flag("blank"));
                 member.hasHeardOfLog |= !line.flag("blank");
+                member.hasHeardOfChange |= line.isSet("membersChanged");
             }
-            case "Connect" -> {
-                final int peer = (int) line.number("peer");
-                member.match.remove(peer); // It may lead to a process that holds less than the one before.
-                member.blankFollowers.put(peer, member.greeted.getOrDefault(peer, false));
-            }
-            case "Disconnect" -> {}
+            case "Connect" -> member.connect((int) line.number("peer"));
+            case "Disconnect" -> member.connectedBlank.remove((int) line.number("peer"));
             default -> {
                 return false;
             }
@@ -168,14 +175,11 @@ public final class Specification {
 
     // Messages.
 
-    private boolean isWhole(final Member member) {
-        return traced.size() >= member.size;
-    }
-
     private void handle(final Member member, final TraceLine line) {
         Rule.MESSAGE_WAS_SENT.require(
                 isReady(line) && line.destination() == member.id && line.source() != member.id,
                 "member " + line.source() + " has not sent this, as far as its trace tells");
+        isWhole &= traced.contains(line.source());
         member.verifiedIndex();
         member.handle(line);
     }

@@ -71,6 +71,15 @@ final class TraceLine {
         return (int) number("mdest");
     }
 
+    boolean has(final String name) {
+        return values.containsKey(name);
+    }
+
+    /** Reads a flag that is false if it is omitted. */
+    boolean isSet(final String name) {
+        return has(name) && flag(name);
+    }
+
     long number(final String name) {
         return (Long) value(name, Long.class);
     }
@@ -88,9 +97,9 @@ final class TraceLine {
         return terms(name, new TermRuns(firstIndex));
     }
 
-    /** The terms of the log with which a process came up. */
+    /** The terms of the log with which a process came up. Version 0.1 never trims, and names no base. */
     TermRuns log() {
-        return terms("log", new TermRuns(number("baseIndex") + 1, number("baseTerm")));
+        return terms("log", has("baseIndex") ? new TermRuns(number("baseIndex") + 1, number("baseTerm")) : new TermRuns(1));
     }
 
     private TermRuns terms(final String name, final TermRuns terms) {
