@@ -95,7 +95,14 @@ enum Fault {
     /** A member's disk has little room left, and says so. */
     SHORT_DISK,
 
-    // Clients.
+    // Operators.
+/** ADD, REMOVE or REPLACE. */
+MEMBERSHIP_CHANGE,
+WRONG_ADDRESS,
+/** A fault is timed to hit a membership change, or a change to hit a readmission. */
+DISRUPTED_CHANGE,
+
+// Clients.
     TRANSFER,
     /** The log's first entries are given up, as many as somebody likes. */
     TRIM,

@@ -79,8 +79,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("LeaderCompleteness", "CommitNeedsMajority", "ElectionSafety", Frames.OWN_CHECK),
             "raft/BlankState.java",
-            "new Quorum(size, size)",
-            "new Quorum(size)"),
+            "new Quorum(voters, voters.length)",
+            "new Quorum(voters)"),
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
@@ -457,7 +457,96 @@ enum SourceDefect implements KnownMistake {
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "replica/FreshReads.java",
             "confirmed >= request.round",
-            "request.index != 0");
+            "request.index != 0"),
+CHANGE_BEFORE_AN_ENTRY_OF_THE_TERM_IS_COMMITTED(
+"31",
+"a new leader changes the members before it has committed an entry of its term",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("OneChangeAtATime"),
+"raft/MembershipRules.java",
+"if (!leader.hasCommittedInCurrentTerm()) {",
+"if (false) {"),
+TWO_CHANGES_AT_ONCE(
+"31",
+"a leader changes the members while the previous change is uncommitted",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("OneChangeAtATime"),
+"raft/MembershipRules.java",
+"if (!raft.isMembershipCommitted()) {",
+"if (false) {"),
+LEARNER_THAT_COUNTS(
+"31",
+"a learner's acknowledgement counts as a voter's",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("CommitNeedsMajority"), "raft/ProgressTracker.java", ": followers[slot].countedIndex();", ": Math.max(followers[slot].countedIndex(), raft.membership().ids().map(members::slotOf)"
++ ".filter(s -> !members.isVoter(s)).mapToLong(this::matchIndex).max().orElse(0));"),
+CONFIGURATION_THAT_OUTLIVES_ITS_ENTRY(
+"31",
+"a membership still applies after its entry was superseded",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("MembershipFollowsLog"),
+"state/MembershipState.java",
+"uncommitted.removeIf(membership -> membership.index() >= index);",
+""),
+REPLACEMENT_IN_ONE_STEP(
+"31",
+"the entry that promotes a learner also removes the voter that it replaces",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("OneChangeAtATime"),
+"raft/Raft.java",
+"next.encode()",
+"next.members().stream()"
++ ".filter(m -> !m.isLearner() && m.replaces() != 0 && m.replaces() != config.memberId())"
++ ".findFirst().map(m -> next.without(m.replaces())).orElse(next).encode()"),
+BLANKNESS_THAT_ENDS_DURING_A_CHANGE(
+"31",
+"a leader readmits a blank member while a change is uncommitted",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("BlankMembersAndChanges"),
+"raft/BlankFollowers.java",
+" && raft.isMembershipCommitted()",
+""),
+CHANGE_WHILE_A_VOTER_IS_BLANK(
+"31",
+"a leader changes the voters although it knows that one of them is blank",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("BlankMembersAndChanges"),
+"raft/MembershipRules.java",
+"changedVoters == 0 ? null",
+"true ? null"),
+BLANK_VOTER_AFTER_A_CHANGE(
+"31",
+"a blank member takes part in elections after members have changed",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("BlankMembersAndChanges"),
+"raft/BlankState.java",
+"blank && (haveMembersChanged || config.membership().isJoining())", "false"),
+REMOVED_MEMBER_THAT_IS_LISTENED_TO(
+"32",
+"a removed member is neither disconnected nor told",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("MembershipFollowsLog", "Liveness"),
+"membership/PeerDirectory.java",
+"return settled != null && settled.isRemoved(id);",
+"return false;"),
+LEARNER_THAT_CAMPAIGNS(
+"32",
+"a learner starts elections",
+MembershipPlan.BLOCK + 1,
+100,
+Set.of("ElectionSafety"),
+"raft/Raft.java",
+"return members.isVoter(self)",
+"return members.isMember(self)");
 
     private static final String PACKAGE = "io/quorumlog/";
 

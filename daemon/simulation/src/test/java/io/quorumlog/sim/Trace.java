@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import java.util.zip.CRC32;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -90,7 +91,9 @@ final class Trace {
     /** Of what hashes by content; a request has its number. */
     private static long hashOf(final Object detail) {
         if (detail instanceof byte[] frame) {
-            return Arrays.hashCode(frame);
+            final CRC32 crc = new CRC32(); // Many times faster than Arrays.hashCode.
+crc.update(frame);
+return crc.getValue();
         }
         if (detail instanceof ClientRequest request) {
             return request.number();
