@@ -767,7 +767,7 @@ simulation.faults().onBlankVoter(this);
             replica.sendPending();
 followDirectory();
             if (!replica.isBatching()) {
-                disk.requestFlush(replica.hasUnflushedHardState());
+                disk.requestFlush(replica.needsDiskFlush());
             }
             replica.answerClients();
         } catch (final CrashedHere e) {
