@@ -1,11 +1,13 @@
 package io.quorumlog.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.spec.Specification;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,23 +18,54 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SimulationObeysSpecificationTest {
     private static final long DEFAULT_SEEDS = 50;
+    private static final long WRITER_SEEDS = 3;
+    private static final long MEMBERSHIP_SEEDS = 10;
     private static final long MIN_ACTIONS_PER_SEED = 100;
     private static final Set<Integer> ALL = IntStream.rangeClosed(1, 9).boxed().collect(Collectors.toSet());
+
+    /** The lines with a field that only a cluster with changing members writes. */
+    private long membershipLines;
 
     @Test
     void everyActionOfEveryRunIsAllowed() {
         final long from = Long.getLong("sim.from", 1);
         final long count = Long.getLong("spec.seeds", DEFAULT_SEEDS);
 
+        check(from, count);
+    }
+
+    @Test
+    void runsWithWritersAreAllowed() {
+        check(WriterPlan.BLOCK, WRITER_SEEDS);
+        check(WriterPlan.FAILOVER_BLOCK, WRITER_SEEDS);
+    }
+
+    @Test
+    void runsWithMembershipChangesAreAllowed() {
+        check(MembershipPlan.BLOCK, MEMBERSHIP_SEEDS);
+    }
+
+    private void check(final long from, final long count) {
         long lines = 0;
         for (long seed = from; seed < from + count; seed++) {
             final Specification specification = new Specification(ALL, Specification.World.SIMULATED);
             final String place = "seed " + seed;
-            TracedRun.run(seed, line -> specification.accept(line, place));
+            TracedRun.run(seed, line -> {
+                specification.accept(line, place);
+                membershipLines += isAboutChanges(line) ? 1 : 0;
+            });
             lines += specification.lines();
         }
 
         System.out.println("specification: " + count + " seeds from " + from + ", " + lines + " actions");
         assertTrue(lines >= MIN_ACTIONS_PER_SEED * count, "only " + lines + " actions were checked");
+        assertEquals(
+                LongStream.range(from, from + count).anyMatch(MembershipPlan::hasChanges),
+                membershipLines > 0,
+                "whether the traces mention membership changes");
+    }
+
+    private static boolean isAboutChanges(final String line) {
+        return line.contains("AdoptMembership") || line.contains("membersIndex") || line.contains("membersChanged");
     }
 }

@@ -143,6 +143,7 @@ final class Elections {
                 Rule.ROLE_FITS.require(member.role != Member.Role.LEADER, "it leads");
                 member.role = Member.Role.PRE_CANDIDATE;
                 member.preVotes.clear();
+                member.isTransfer = false; // Until a request says so. A sole voter sends none.
             }
             case "BecomeCandidate" ->
                 Rule.ROLE_FITS.require(member.role == Member.Role.CANDIDATE, "no campaign has begun");
