@@ -22,6 +22,10 @@ import org.agrona.MutableDirectBuffer;
 
 /** Encodes this member's handshake, and validates the handshake of the remote end. */
 final class PeerHandshake {
+    /** The normal end of a probe that an older version answers. */
+    static final String NO_CHANGE =
+            "the members have not changed, so the member with the lower ID opens the connection";
+
     private final int nodeId;
     private final NetSettings settings;
     private final PeerLinks links;
@@ -116,7 +120,7 @@ final class PeerHandshake {
             return "member " + theirs.from() + " opened the connection, but the member with the lower ID must open it";
         }
         if (dialed != null && !isDynamic && nodeId > theirs.from()) {
-            return "the members have not changed, so the member with the lower ID opens the connection";
+            return NO_CHANGE;
         }
         if (foreign != null || stranger != null) {
             return foreign != null ? foreign : stranger;
