@@ -83,7 +83,8 @@ final class TraceLines {
         if (!membership.isChanged() && !membership.isJoining()) {
             return this;
         }
-        final List<Integer> removed = membership.isChanged() ? membership.entry().removed() : List.of();
+        final List<Integer> removed =
+                membership.isChanged() ? membership.entry().removed() : List.of();
         field("learners", membership.ids().filter(id -> !membership.isVoter(id)).toArray());
         field("removed", removed.stream().mapToInt(Integer::intValue).toArray());
         return field("membersIndex", membership.index());

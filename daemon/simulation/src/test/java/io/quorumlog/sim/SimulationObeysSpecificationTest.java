@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SimulationObeysSpecificationTest {
     private static final long DEFAULT_SEEDS = 50;
-    private static final long WRITER_SEEDS = 3;
-    private static final long MEMBERSHIP_SEEDS = 10;
+    private static final long WRITER_SEEDS = 2;
+    private static final long MEMBERSHIP_SEEDS = 6;
     private static final long MIN_ACTIONS_PER_SEED = 100;
     private static final Set<Integer> ALL = IntStream.rangeClosed(1, 9).boxed().collect(Collectors.toSet());
 

@@ -37,7 +37,8 @@ final class Elections {
                 "it has pre-votes of " + member.preVotes + ", not of leader " + member.leader);
         Rule.PRE_VOTE_BEFORE_CAMPAIGN.require(
                 member.role == Member.Role.PRE_CANDIDATE && member.winsWith(member.preVotes),
-                "it is a " + member.role + " with pre-votes of " + member.preVotes + ", and the voters are " + member.membership.voters());
+                "it is a " + member.role + " with pre-votes of " + member.preVotes + ", and the voters are "
+                        + member.membership.voters());
         Rule.BLANK_ONLY_FOUNDS.require(
                 !member.state.blank() || !member.hasHeardOfLog || member.log.lastIndex() > 0,
                 "it has no log, and there is one");
@@ -158,7 +159,9 @@ final class Elections {
     private void becomeLeader(final Member member) {
         Rule.ROLE_FITS.require(member.role == Member.Role.CANDIDATE, "it is a " + member.role);
         Rule.LEADER_HAS_MAJORITY.require(
-                member.winsWith(member.votes), "beside its own it has the votes of " + member.votes + ", and the voters are " + member.membership.voters());
+                member.winsWith(member.votes),
+                "beside its own it has the votes of " + member.votes + ", and the voters are "
+                        + member.membership.voters());
         Rule.TERM_IS_DURABLE.require(
                 member.disk.hardState().equals(member.state), "on disk is " + member.disk.hardState());
         history.onElected(member);

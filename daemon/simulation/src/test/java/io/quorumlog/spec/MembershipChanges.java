@@ -16,8 +16,9 @@ final class MembershipChanges {
 
     private final History history;
     /** All membership entries of all logs, highest index first. */
-    private final Map<Entry, Membership> entries = new TreeMap<>(
-            Comparator.comparingLong(Entry::index).thenComparingLong(Entry::term).reversed());
+    private final Map<Entry, Membership> entries = new TreeMap<>(Comparator.comparingLong(Entry::index)
+            .thenComparingLong(Entry::term)
+            .reversed());
 
     MembershipChanges(final History history) {
         this.history = history;
@@ -58,7 +59,9 @@ final class MembershipChanges {
                 current.changedVoters(next) == 0 || Collections.disjoint(next.voters(), leader.connectedBlank),
                 "members " + leader.connectedBlank + " are blank");
         Rule.TWO_FOUNDERS_RECORD_FIRST.require(
-                current.isChanged() || current.voters().size() != 2 || next.voters().size() > 1,
+                current.isChanged()
+                        || current.voters().size() != 2
+                        || next.voters().size() > 1,
                 "this is the first membership entry of " + current.voters());
         final Set<Integer> former = new TreeSet<>(current.members());
         former.removeAll(next.members());

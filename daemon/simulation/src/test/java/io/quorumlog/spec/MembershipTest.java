@@ -306,7 +306,9 @@ class MembershipTest {
 
     @Test
     void startOfTheFirstReleaseIsAccepted() {
-        trace.line("Restart", founders("1,2,3") + ",'votedFor':0,'blank':false,'lostEntries':false,'commitIndex':1,'log':[1,1]");
+        trace.line(
+                "Restart",
+                founders("1,2,3") + ",'votedFor':0,'blank':false,'lostEntries':false,'commitIndex':1,'log':[1,1]");
         trace.voteFor(2);
     }
 

@@ -127,20 +127,24 @@ final class Replication {
 
     private static void requireMajority(final Member leader, final long index) {
         Rule.COMMIT_BY_MAJORITY.require(
-                leader.membership.isMajority(voter -> (voter == leader.id ? leader.disk.durableIndex() : leader.countedMatch(voter)) >= index),
-                "too few of the voters " + leader.membership.voters() + " hold it: its disk " + leader.disk.durableIndex() + ", the others "
-                        + leader.match + ", blank are " + leader.blankFollowers);
+                leader.membership.isMajority(voter ->
+                        (voter == leader.id ? leader.disk.durableIndex() : leader.countedMatch(voter)) >= index),
+                "too few of the voters " + leader.membership.voters() + " hold it: its disk "
+                        + leader.disk.durableIndex() + ", the others " + leader.match + ", blank are "
+                        + leader.blankFollowers);
         Rule.COMMIT_OWN_TERM.require(
                 leader.log.termAt(index) == leader.term(), "the entry is of term " + leader.log.termAt(index));
     }
 
     private static void confirmRead(final Member member, final long round) {
         Rule.ROLE_FITS.require(member.role == Member.Role.LEADER, "it is a " + member.role);
-        final boolean isAnswered = member.membership.isMajority(voter -> voter == member.id || member.rounds.getOrDefault(voter, 0L) >= round);
+        final boolean isAnswered = member.membership.isMajority(
+                voter -> voter == member.id || member.rounds.getOrDefault(voter, 0L) >= round);
         final boolean isOnlyVoter = member.membership.areAllVoters(voter -> voter == member.id);
         Rule.READ_IS_CONFIRMED.require(
                 isOnlyVoter || round <= member.sentRound && isAnswered,
-                "the voters are " + member.membership.voters() + ", the answered rounds " + member.rounds + ", and the newest round is " + member.sentRound);
+                "the voters are " + member.membership.voters() + ", the answered rounds " + member.rounds
+                        + ", and the newest round is " + member.sentRound);
         Rule.READ_IS_CONFIRMED.require(
                 member.commitIndex >= member.firstIndexOfTerm,
                 "the term begins with " + member.firstIndexOfTerm + ", committed is " + member.commitIndex);
@@ -196,7 +200,8 @@ final class Replication {
             final long change = member.membershipAtConnect.getOrDefault(message.destination(), 0L);
             Rule.BLANKNESS_OUTLASTS_CHANGE.require(
                     Math.min(member.commitIndex, match) >= change,
-                    "the change is entry " + change + ", the commit index is " + member.commitIndex + ", and the follower holds " + match);
+                    "the change is entry " + change + ", the commit index is " + member.commitIndex
+                            + ", and the follower holds " + match);
         }
     }
 

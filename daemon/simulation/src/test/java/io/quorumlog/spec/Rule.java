@@ -49,7 +49,8 @@ public enum Rule {
             "4.1, corrected in 2015", "a leader changes the membership only after committing an entry of its term"),
     ONE_CHANGE_AT_A_TIME("4.1", "a leader changes the membership only after the previous change is committed"),
     ONE_VOTER_PER_CHANGE("4.1", "a membership change adds or removes at most one voter"),
-    NO_CHANGE_WITH_BLANK_VOTER("-", "the voters do not change while one of the new set is connected and known to be blank"),
+    NO_CHANGE_WITH_BLANK_VOTER(
+            "-", "the voters do not change while one of the new set is connected and known to be blank"),
     TWO_FOUNDERS_RECORD_FIRST("-", "one of two founders is removed only after both have a membership entry"),
     IDS_ARE_NOT_REUSED("-", "a membership lists all former members as removed, and admits none of them again"),
     ONLY_VOTERS_CAMPAIGN("4.2.1", "a node campaigns only if it is a voter of its newest membership"),
@@ -61,7 +62,8 @@ public enum Rule {
     BLANK_ABSTAINS_AFTER_CHANGE(
             "-", "a blank member that is joining, or knows of a membership change, neither votes nor campaigns"),
     BLANKNESS_OUTLASTS_CHANGE(
-            "-", "a blank member is readmitted only once it has the membership of when it connected, and that is committed"),
+            "-",
+            "a blank member is readmitted only once it has the membership of when it connected, and that is committed"),
     BLANKNESS_ENDS_WHOLE(
             "-", "blankness ends by the word of a leader whose first entry, or more, the member holds on disk");
 

@@ -27,7 +27,8 @@ final class ScriptedTrace {
 
     /** Adds a line. The fields are JSON with single quotes. */
     void line(final String action, final String fields) {
-        final String text = "{'node':1,'seq':" + ++seq + ",'action':'" + action + "','term':" + term + "," + fields + "}";
+        final String text =
+                "{'node':1,'seq':" + ++seq + ",'action':'" + action + "','term':" + term + "," + fields + "}";
         specification.accept(text.replace('\'', '"'), "a test");
     }
 
@@ -48,8 +49,12 @@ final class ScriptedTrace {
     /** Starts with the given runs of terms, after a snapshot of the current term unless the base is 0. */
     void restart(final String membership, final int votedFor, final long baseIndex, final String log) {
         seq = 0;
-        line("Restart", membership + ",'votedFor':" + votedFor + ",'blank':" + isBlank + ",'lostEntries':false,'copy':false,'commitIndex':"
-                + (isBlank ? 0 : Math.max(baseIndex, 1)) + ",'baseIndex':" + baseIndex + ",'baseTerm':" + (baseIndex == 0 ? 0 : term) + ",'log':[" + log + "]");
+        line(
+                "Restart",
+                membership + ",'votedFor':" + votedFor + ",'blank':" + isBlank
+                        + ",'lostEntries':false,'copy':false,'commitIndex':" + (isBlank ? 0 : Math.max(baseIndex, 1))
+                        + ",'baseIndex':" + baseIndex + ",'baseTerm':" + (baseIndex == 0 ? 0 : term) + ",'log':[" + log
+                        + "]");
     }
 
     void connect(final int peer, final boolean blank) {
@@ -70,8 +75,11 @@ final class ScriptedTrace {
     }
 
     void handleVote(final int from, final boolean isPreVote, final boolean blank) {
-        handle("RequestVoteResponse", from, "'mrequestedTerm':" + (isPreVote ? term + 1 : term) + ",'mvoteGranted':true,'mpreVote':"
-                + isPreVote + ",'mtransfer':false,'mblank':" + blank + ",'minquiryAbout':0");
+        handle(
+                "RequestVoteResponse",
+                from,
+                "'mrequestedTerm':" + (isPreVote ? term + 1 : term) + ",'mvoteGranted':true,'mpreVote':" + isPreVote
+                        + ",'mtransfer':false,'mblank':" + blank + ",'minquiryAbout':0");
     }
 
     /** Wins the next term, and appends the term's first entry. */
@@ -84,7 +92,10 @@ final class ScriptedTrace {
 
     /** Votes for a blank candidate that has a log, which needs no inquiry. */
     void voteFor(final int candidate) {
-        handle("RequestVoteRequest", candidate, "'mlastLogIndex':9,'mlastLogTerm':1,'mpreVote':false,'mtransfer':false,'mblank':true,'minquiryAbout':0");
+        handle(
+                "RequestVoteRequest",
+                candidate,
+                "'mlastLogIndex':9,'mlastLogTerm':1,'mpreVote':false,'mtransfer':false,'mblank':true,'minquiryAbout':0");
         line("GrantVote", "'votedFor':" + candidate + ",'blank':" + isBlank + ",'record':" + ++record);
     }
 
@@ -108,7 +119,10 @@ final class ScriptedTrace {
 
     /** A follower acknowledges the whole log. */
     void acknowledge(final int from, final boolean blank, final long round) {
-        handle("AppendEntriesResponse", from, "'msuccess':true,'mmatchIndex':" + lastIndex + ",'mround':" + round + ",'mblank':" + blank);
+        handle(
+                "AppendEntriesResponse",
+                from,
+                "'msuccess':true,'mmatchIndex':" + lastIndex + ",'mround':" + round + ",'mblank':" + blank);
     }
 
     void commitWith(final int... followers) {
@@ -118,7 +132,9 @@ final class ScriptedTrace {
     }
 
     void sendHeartbeat(final int to, final long round, final boolean endsBlankness) {
-        line("AppendEntries", message("AppendEntriesRequest", 1, to, term, entries(lastIndex, lastTerm, round, endsBlankness, "")));
+        line(
+                "AppendEntries",
+                message("AppendEntriesRequest", 1, to, term, entries(lastIndex, lastTerm, round, endsBlankness, "")));
     }
 
     // As a follower.
@@ -146,12 +162,19 @@ final class ScriptedTrace {
         line("Handle" + type, message(type, from, 1, term, fields));
     }
 
-    private static String entries(final long prevIndex, final long prevTerm, final long round, final boolean endsBlankness, final String terms) {
+    private static String entries(
+            final long prevIndex,
+            final long prevTerm,
+            final long round,
+            final boolean endsBlankness,
+            final String terms) {
         return "'mprevLogIndex':" + prevIndex + ",'mprevLogTerm':" + prevTerm + ",'mcommitIndex':0,'mround':" + round
                 + ",'mendsBlankness':" + endsBlankness + ",'mentries':[" + terms + "]";
     }
 
-    private static String message(final String type, final int from, final int to, final long term, final String fields) {
-        return "'message':{'mtype':'" + type + "','msource':" + from + ",'mdest':" + to + ",'mterm':" + term + "," + fields + "}";
+    private static String message(
+            final String type, final int from, final int to, final long term, final String fields) {
+        return "'message':{'mtype':'" + type + "','msource':" + from + ",'mdest':" + to + ",'mterm':" + term + ","
+                + fields + "}";
     }
 }

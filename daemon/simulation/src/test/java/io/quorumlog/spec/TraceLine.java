@@ -99,7 +99,8 @@ final class TraceLine {
 
     /** The terms of the log with which a process came up. Version 0.1 never trims, and names no base. */
     TermRuns log() {
-        return terms("log", has("baseIndex") ? new TermRuns(number("baseIndex") + 1, number("baseTerm")) : new TermRuns(1));
+        return terms(
+                "log", has("baseIndex") ? new TermRuns(number("baseIndex") + 1, number("baseTerm")) : new TermRuns(1));
     }
 
     private TermRuns terms(final String name, final TermRuns terms) {
