@@ -26,6 +26,7 @@ final class ArchitectureTest {
         "io.quorumlog.membership..",
         "io.quorumlog.table..",
         "io.quorumlog.writer..",
+        "io.quorumlog.stream..",
         "io.quorumlog.session..",
         "io.quorumlog.command..",
         "io.quorumlog.auth..",

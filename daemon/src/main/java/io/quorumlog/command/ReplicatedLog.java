@@ -8,6 +8,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
 import org.agrona.DirectBuffer;
@@ -31,6 +32,8 @@ public interface ReplicatedLog {
     Proposer proposer();
 
     Writers writers();
+
+    Streams streams();
 
     /** Tries to change the members. Only for a leader. */
     ChangeResult changeMembers(ChangeRequest request);
@@ -182,6 +185,20 @@ public interface ReplicatedLog {
      * header's length field tells how long that is.
      */
     boolean skipEntry(EntryCursor cursor, LogRecord view);
+
+    /**
+     * Moves the cursor to the next committed client entry or message, or else past the commit index.
+     *
+     * @return false if it has stopped earlier, after a bounded number of other entries
+     */
+    boolean passInternal(EntryCursor cursor);
+
+    /**
+     * Moves the cursor past its entry, which must exist, and returns that until the log is used again.
+     *
+     * @param isVerified false only for an entry that the caller verifies at another time
+     */
+    LogRecord nextEntry(EntryCursor cursor, boolean isVerified);
 
     /** The monotonic clock of this event-loop iteration, in nanoseconds. */
     long nowNs();

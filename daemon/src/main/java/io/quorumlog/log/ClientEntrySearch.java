@@ -6,7 +6,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.format.IndexList;
 
 /**
- * Finds the client entry before or after an index. Control entries are listed in memory. Table entries are not, but each
+ * Finds the client entry before or after an index. Control entries are listed in memory. Table and stream entries are not, but each
  * names the client entry before it, so crossing any number of them takes one read backwards or a binary search forwards.
  */
 final class ClientEntrySearch {
@@ -40,7 +40,7 @@ final class ClientEntrySearch {
         }
         if (candidate != askedBefore) {
             final LogRecord entry = reader.entry(candidate);
-            foundBefore = entry.kind() == RecordKind.TABLE
+            foundBefore = RecordKind.isUnlisted(entry.kind())
                     ? TableEntry.lastClientIndex(entry.buffer(), LogRecord.HEADER_LENGTH)
                     : candidate;
             askedBefore = candidate;

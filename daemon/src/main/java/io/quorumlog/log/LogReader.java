@@ -22,6 +22,8 @@ public final class LogReader {
     /** Other entries that a client's reader passes one by one before it searches for the next client entry. */
     private static final int MAX_PASSED_ENTRIES = 32;
 
+    private static final int MAX_WALKED_ENTRIES = 16;
+
     private final RecordStream stream;
     private final LogState state;
     private final EntryIndex entries;
@@ -201,7 +203,7 @@ public final class LogReader {
             stream.wrap(position, record);
             view.wrap(record, 0, record.capacity());
             final boolean client = view.kind() == RecordKind.CLIENT;
-            if (view.kind() == RecordKind.TABLE ? !view.isIntact(crc) : client == isNonClient(index)) {
+            if (RecordKind.isUnlisted(view.kind()) ? !view.isIntact(crc) : client == isNonClient(index)) {
                 throw EntryIndex.damaged(stream, position, index, "its kind has changed to " + view.kind());
             }
             cursor.advance(entries.generation(), position);
@@ -232,6 +234,56 @@ public final class LogReader {
         view(position, cursor.index());
         cursor.advance(entries.generation(), position);
         return view;
+    }
+
+    /**
+     * Like {@link #next}, but always returns the whole entry.
+     *
+     * @param isVerified false only for an entry that the caller verifies at another time
+     */
+    public LogRecord nextWhole(final EntryCursor cursor, final boolean isVerified) {
+        final long position = locate(cursor);
+        if (isVerified) {
+            verified(position, cursor.index());
+        } else {
+            stream.wrap(position, record);
+            view.wrap(record, 0, record.capacity());
+        }
+        cursor.advance(entries.generation(), position);
+        return view;
+    }
+
+    /** Moves the cursor to an entry. It walks to one that is a few entries ahead, which is cheaper than a search. */
+    public void moveTo(final EntryCursor cursor, final long index) {
+        if (index - cursor.index() <= MAX_WALKED_ENTRIES && cursor.position(entries.generation()) != RecordStream.NONE) {
+            while (cursor.index() < index) {
+                cursor.advance(entries.generation(), locate(cursor));
+            }
+        }
+        cursor.seek(index);
+    }
+
+    /**
+     * Moves the cursor to the next client entry or message, or else past {@code limitIndex}.
+     *
+     * @return false if it has stopped earlier, after a bounded number of other entries
+     */
+    public boolean passInternal(final EntryCursor cursor, final long limitIndex) {
+        final long limit = Math.min(limitIndex, state.lastIndex());
+        for (int passed = 0; cursor.index() <= limit; passed++) {
+            final long position = locate(cursor);
+            stream.wrapHeader(position, record);
+            final byte kind = record.getByte(LogRecord.KIND_OFFSET);
+            if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE) {
+                return true;
+            }
+            if (passed == MAX_PASSED_ENTRIES) {
+                return false;
+            }
+            verified(position, cursor.index()); // A damaged kind must not hide an entry.
+            cursor.advance(entries.generation(), position);
+        }
+        return true;
     }
 
     /** Like {@link #next}, for a single entry. */

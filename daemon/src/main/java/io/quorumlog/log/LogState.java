@@ -9,6 +9,7 @@ import io.quorumlog.state.CheckpointStart;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FeatureLevel;
 import io.quorumlog.state.FileStateRecord;
+import io.quorumlog.state.NeededFrom;
 import io.quorumlog.state.StateMachine;
 import io.quorumlog.state.TrimPoint;
 import org.agrona.DirectBuffer;
@@ -55,12 +56,12 @@ public final class LogState {
         entries.append(index, position);
         terms.append(index, entryTerm);
         lastTimestampMs = timestampMs;
-        if (kind == RecordKind.TABLE) {
+        if (kind != RecordKind.CLIENT) {
             recentClients.onOtherEntry(index);
-        } else if (kind != RecordKind.CLIENT) {
-            recentClients.onOtherEntry(index);
-            nonClients.add(index);
-            machine.append(kind, index, payload, payloadOffset, payloadLength);
+            if (!RecordKind.isUnlisted(kind)) {
+                nonClients.add(index);
+                machine.append(kind, index, payload, payloadOffset, payloadLength);
+            }
         } else if (timestampMs < firstClientTimestampInFile) {
             firstClientTimestampInFile = timestampMs;
         }
@@ -223,7 +224,7 @@ public final class LogState {
         return terms;
     }
 
-    /** The control entries, without table entries. */
+    /** The control entries, without the {@linkplain RecordKind#isUnlisted unlisted} ones. */
     public IndexList nonClients() {
         return nonClients;
     }
@@ -248,6 +249,15 @@ public final class LogState {
         return machine.checkpoint();
     }
 
+    public NeededFrom neededFrom() {
+        return machine.neededFrom();
+    }
+
+    /** The index of the newest committed entry that has moved {@link #releasedBefore()}; 0 if it is unknown. */
+    long releaseIndex() {
+        return Math.max(trimmedBefore().index(), Math.max(checkpoint().index(), neededFrom().index()));
+    }
+
     /** Whether the log may contain table entries. */
     public boolean hasTable() {
         return checkpoint().newest() > 0;
@@ -255,7 +265,7 @@ public final class LogState {
 
     /** The index below which files may be deleted: their entries are trimmed, and the table does not need them. */
     public long releasedBefore() {
-        final long start = checkpoint().value();
+        final long start = neededFrom().value();
         return start == 0
                 ? trimmedBefore().value()
                 : Math.min(start, trimmedBefore().value());

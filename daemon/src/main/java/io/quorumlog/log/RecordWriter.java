@@ -172,7 +172,7 @@ final class RecordWriter {
         if (term != state.terms().termAt(index - 1)) {
             runsInFile++;
         }
-        if (kind != RecordKind.CLIENT && kind != RecordKind.TABLE) {
+        if (kind != RecordKind.CLIENT && !RecordKind.isUnlisted(kind)) {
             nonClientsInFile++;
         }
         unmarked = true;
@@ -191,8 +191,7 @@ final class RecordWriter {
 
     /** Whether all records are flushed and a record other than a mark was appended since the last mark. */
     boolean isMarkDue() {
-        final boolean isTrimUnmarked =
-                Math.max(state.trimmedBefore().index(), state.checkpoint().index()) > newestWatermark;
+        final boolean isTrimUnmarked = state.releaseIndex() > newestWatermark;
         return (unmarked || isTrimUnmarked || isFileStateDue()) && evidence.isEverythingFlushed();
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.NodeIdentity;
@@ -34,6 +35,7 @@ public final class ReplicaLog implements RaftLog {
     private final RecordWriter writer;
     private final LogReader reader;
     private final RollPolicy rolls;
+    private final EntryCursor readable = new EntryCursor(1);
     private LogListener listener = new LogListener() {};
     /** Files before this one have been deleted or are scheduled for deletion. */
     private int oldestOnDisk;
@@ -279,8 +281,7 @@ public final class ReplicaLog implements RaftLog {
      */
     public boolean dropTrimmed(final long neededIndex) {
         final LogFiles files = state.files();
-        final boolean isTrimSafe =
-                Math.max(state.trimmedBefore().index(), state.checkpoint().index()) <= writer.flushedWatermark();
+        final boolean isTrimSafe = state.releaseIndex() <= writer.flushedWatermark();
         final long first = Math.min(state.releasedBefore(), neededIndex);
         int kept = files.oldest();
         for (int file = kept + 1;
@@ -310,14 +311,28 @@ public final class ReplicaLog implements RaftLog {
                                 <= state.trimmedBefore().value();
     }
 
-    /** Like {@link #hasTrimmedFile()}, but ignores files that can be deleted only together with an untrimmed file. */
+    /**
+     * Like {@link #hasTrimmedFile()}, but ignores files that can be deleted only together with an untrimmed file, and those
+     * from the oldest live message on.
+     */
     public boolean hasFileToDelete() {
+        return hasFileBefore(Math.min(state.trimmedBefore().value(), oldestMessageIndex()));
+    }
+
+    /** Whether trimmed files stay because of a live message of a stream. */
+    public boolean isKeptForStreams() {
+        return !hasFileToDelete() && hasFileBefore(state.trimmedBefore().value());
+    }
+
+    /** A committed lower bound on the live messages; {@link Long#MAX_VALUE} if the last checkpoint covers them anyway. */
+    public long oldestMessageIndex() {
+        final long needed = state.neededFrom().value();
+        return needed < state.checkpoint().value() ? needed : Long.MAX_VALUE;
+    }
+
+    private boolean hasFileBefore(final long index) {
         final LogFiles files = state.files();
-        for (int file = files.oldest() + 1;
-                file <= files.newest()
-                        && state.entries().firstIndex(file)
-                                <= state.trimmedBefore().value();
-                file++) {
+        for (int file = files.oldest() + 1; file <= files.newest() && state.entries().firstIndex(file) <= index; file++) {
             if (files.stateOffset(file) > 0) {
                 return true;
             }
@@ -325,9 +340,10 @@ public final class ReplicaLog implements RaftLog {
         return files.oldest() > oldestOnDisk;
     }
 
-    /** Whether space is about to be freed, because a trim entry awaits commit or a file awaits deletion. */
+    /** Whether another trim would free nothing now, because a trim entry awaits commit or a file awaits deletion. */
     public boolean isTrimPending() {
-        return nextFirstIndex() > state.trimmedBefore().value() || hasFileToDelete();
+        return nextFirstIndex() > state.trimmedBefore().value()
+                || hasFileBefore(state.trimmedBefore().value());
     }
 
     /** Whether a trimmed client entry is still in a file whose deletion has not started. */
@@ -349,6 +365,11 @@ public final class ReplicaLog implements RaftLog {
     /** Where the table's newest checkpoint starts, committed or not; 0 if the table has never been used. */
     public long checkpointStart() {
         return state.checkpoint().newest();
+    }
+
+    /** The index from which the table needs the log, committed or not; 0 if the table has never been used. */
+    public long neededFrom() {
+        return state.neededFrom().newest();
     }
 
     /** Total size of the closed files that hold this index or later ones. */
@@ -550,6 +571,17 @@ public final class ReplicaLog implements RaftLog {
     /** Index of the first client entry at or after {@code index}; above {@link #lastIndex()} if there is none. */
     public long nextClientIndex(final long index) {
         return reader.clients().nextAtLeast(index);
+    }
+
+    /** Like {@link #nextClientIndex}, but never passes a message of a stream. It may stop earlier than that. */
+    public long nextReadableIndex(final long index) {
+        final long client = nextClientIndex(index);
+        if (nextLevel() < Level.STREAMS || !state.hasTable()) {
+            return client;
+        }
+        readable.seek(index);
+        reader.passInternal(readable, client - 1);
+        return readable.index();
     }
 
     /** Total size of the log's files, excluding space preallocated after the end of the log. */

@@ -162,7 +162,7 @@ final class Follower extends Role {
                 isInBatch = entry.hasMore();
                 raft.appendReplicated(entry);
             } else if (index + 1 > log.lastIndex() || log.termAt(index + 1) != lastTerm) {
-                if (!log.acceptsEntries() || entry.kind() == RecordKind.CLIENT && !log.hasSpaceForClientEntry(true)) {
+                if (!log.acceptsEntries() || isClientData(entry) && !log.hasSpaceForClientEntry(true)) {
                     return index;
                 }
                 isInBatch = entry.hasMore();
@@ -270,5 +270,9 @@ final class Follower extends Role {
         } else {
             raft.resetElectionTimer();
         }
+    }
+
+    private static boolean isClientData(final LogRecord entry) {
+        return entry.kind() == RecordKind.CLIENT || entry.kind() == RecordKind.MESSAGE;
     }
 }

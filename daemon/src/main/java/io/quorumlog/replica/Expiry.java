@@ -67,6 +67,12 @@ final class Expiry {
         return jumpedAtNs != NEVER && nowNs - jumpedAtNs < DISTRUST_NS;
     }
 
+    /** Like {@link #isClockDistrusted}, and also notices a jump since the last {@link #onTime}. */
+    boolean trusts(final long nowNs, final long newWallMs) {
+        return !isClockDistrusted(nowNs)
+                && (offsetMs == NEVER || Math.abs(newWallMs - TimeUnit.NANOSECONDS.toMillis(nowNs) - offsetMs) <= JUMP_MS);
+    }
+
     /** Whether more entries have expired than one round may delete. */
     boolean hasBacklog() {
         return hasBacklog;
@@ -104,7 +110,7 @@ final class Expiry {
             return 0;
         }
         cancelSearch();
-        return log.nextClientIndex(low + 1);
+        return log.nextReadableIndex(low + 1);
     }
 
     private boolean beginSearch(final long retainMs, final long commitIndex, final long nowNs) {

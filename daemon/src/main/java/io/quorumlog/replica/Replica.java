@@ -27,6 +27,8 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.StreamJanitor;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Checkpointer;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -71,6 +73,8 @@ public final class Replica implements ReplicaPort {
     private final ReplicatedTable table;
     private final Proposer proposer;
     private final Checkpointer checkpointer;
+    private final Streams streams;
+    private final StreamJanitor janitor;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -150,7 +154,9 @@ public final class Replica implements ReplicaPort {
         table = new ReplicatedTable(log, surroundings.tableLimits());
         log.listen(table);
         proposer = new Proposer(raft, log, table);
-        checkpointer = new Checkpointer(raft, log, table, proposer, surroundings::onTableLost);
+        streams = new Streams(log, table, proposer, config.maxEntryBytes());
+        janitor = new StreamJanitor(raft, log, table, streams);
+        checkpointer = new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         commands = new ReplicaCommands(
@@ -165,6 +171,7 @@ public final class Replica implements ReplicaPort {
                 status,
                 proposer,
                 writers,
+                streams,
                 freshReads,
                 directory,
                 membershipChanges,
@@ -198,6 +205,7 @@ public final class Replica implements ReplicaPort {
         wallMs = wallClockMs;
         raft.time(now, wallClockMs);
         commands.time(now);
+        streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
         sessions.setPolicy(surroundings.accessPolicy());
     }
 
@@ -345,6 +353,7 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         raft.fireTimers();
         table.onIteration();
+        janitor.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
@@ -405,7 +414,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading() || checkpointer.isBusy()) {
+        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy()) {
             return nowNs;
         }
         return Math.min(

@@ -17,6 +17,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
 import org.agrona.DirectBuffer;
@@ -37,6 +38,7 @@ final class ReplicaCommands implements ReplicatedLog {
     private final ReplicaStatus status;
     private final Proposer proposer;
     private final Writers writers;
+    private final Streams streams;
     private final FreshReads freshReads;
     private final PeerDirectory directory;
     private final MembershipChanges changes;
@@ -54,12 +56,14 @@ final class ReplicaCommands implements ReplicatedLog {
             final ReplicaStatus status,
             final Proposer proposer,
             final Writers writers,
+            final Streams streams,
             final FreshReads freshReads,
             final PeerDirectory directory,
             final MembershipChanges changes,
             final long nowNs) {
         this.proposer = proposer;
         this.writers = writers;
+        this.streams = streams;
         this.freshReads = freshReads;
         this.config = config;
         this.log = log;
@@ -92,6 +96,11 @@ final class ReplicaCommands implements ReplicatedLog {
     @Override
     public Writers writers() {
         return writers;
+    }
+
+    @Override
+    public Streams streams() {
+        return streams;
     }
 
     private long answerOf(final long proposed) {
@@ -277,6 +286,16 @@ final class ReplicaCommands implements ReplicatedLog {
     @Override
     public boolean skipEntry(final EntryCursor cursor, final LogRecord view) {
         return log.reader().skip(cursor, raft.commitIndex(), view);
+    }
+
+    @Override
+    public boolean passInternal(final EntryCursor cursor) {
+        return log.reader().passInternal(cursor, raft.commitIndex());
+    }
+
+    @Override
+    public LogRecord nextEntry(final EntryCursor cursor, final boolean isVerified) {
+        return log.reader().nextWhole(cursor, isVerified);
     }
 
     @Override

@@ -90,6 +90,11 @@ final class Retention {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
     }
 
+    /** Whether streams may expire by this time. */
+    boolean trustsClock(final long nowNs, final long wallMs) {
+        return expiry.trusts(nowNs, wallMs);
+    }
+
     /** Whether a disk is about to fill, and a size limit would delete entries. */
     boolean isSpaceUrgent() {
         return disks.isAnyNearlyFull()
@@ -210,7 +215,7 @@ final class Retention {
             return;
         }
         cleanupNs = nowNs + CLEANUP_DELAY_NS;
-        final long next = log.nextClientIndex(first);
+        final long next = log.nextReadableIndex(first);
         // A TRIM entry can't trim itself. If it is the first entry, another one would change nothing.
         if (next > first && next <= raft.commitIndex() + 1 && (log.trimIndex() > first || log.needsNewFile(next))) {
             propose(raft, next);

@@ -22,6 +22,7 @@ final class TrimmedFiles {
     private static final String READER = "reader";
     private static final String CHECKPOINT = "checkpoint";
     private static final String LATER_FILES = "later files";
+    private static final String STREAMS = "streams";
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
@@ -46,6 +47,10 @@ final class TrimmedFiles {
         return keptFor.equals(LATER_FILES);
     }
 
+    boolean waitsForStreams() {
+        return keptFor.equals(STREAMS);
+    }
+
     /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
     String keptFor() {
         return keptFor;
@@ -54,7 +59,7 @@ final class TrimmedFiles {
     void onIteration(final Raft raft, final Sessions sessions, final long nowNs) {
 
         if (!log.hasFileToDelete()) {
-            keptFor = log.hasTrimmedFile() ? LATER_FILES : "";
+            keptFor = log.isKeptForStreams() ? STREAMS : log.hasTrimmedFile() ? LATER_FILES : "";
             waitsSinceNs = NOT_WAITING;
             return;
         }
@@ -65,15 +70,16 @@ final class TrimmedFiles {
         final int near = raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace ? nearMember(raft, nowNs) : 0;
         final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
         log.dropTrimmed(needed);
+        final long deletableBefore = Math.min(log.firstIndex(), log.oldestMessageIndex());
         // If not, they are there only for a moment, until a start would know what is trimmed.
-        final boolean isKept = log.hasFileToDelete() && needed < log.firstIndex();
+        final boolean isKept = log.hasFileToDelete() && needed < deletableBefore;
         if (!keptFor.equals(READER)) {
             readSinceNs = nowNs;
         }
         final String otherwise = log.hasFileToDelete() && log.awaitsCheckpoint() ? CHECKPOINT : "";
         keptFor = !isKept ? otherwise : read == needed ? READER : "member " + near;
         if (isKept) {
-            sessions.cutOffReaders(log.firstIndex(), (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
+            sessions.cutOffReaders(deletableBefore, (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
         }
     }
 

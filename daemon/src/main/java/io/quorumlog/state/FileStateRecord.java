@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@code lastClientIndex} is that of the last client entry up to there, 0 if there is none. A section has its kind
  * (2 B), two zeros, its length (4 B), and its bytes; {@code count} tells how many there are. Section 1 holds the
  * founders' ids (2 B each). Section 2 holds the start of the table's last checkpoint (8 B), and section 3 the index (8 B)
- * and payload of the last {@code MEMBERS} entry, if they exist. Readers skip unknown sections.
+ * and payload of the last {@code MEMBERS} entry, if they exist. Section 4 holds {@link NeededFrom} (8 B) if it differs
+ * from section 2. Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -49,18 +50,20 @@ public final class FileStateRecord {
     static final int MEMBERS_SECTION = 1;
     static final int CHECKPOINT_SECTION = 2;
     static final int MEMBERSHIP_SECTION = 3;
+    static final int NEEDED_FROM_SECTION = 4;
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH = SECTIONS_OFFSET
-            + 3 * SECTION_HEADER_LENGTH
+            + 4 * SECTION_HEADER_LENGTH
             + Handshake.MAX_MEMBERS * SIZE_OF_SHORT
-            + 2 * SIZE_OF_LONG
+            + 3 * SIZE_OF_LONG
             + MembersEntry.MAX_LENGTH;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private int membersOffset;
     private int membersLength;
     private long checkpointStart;
+    private long neededFrom;
     private @Nullable Membership membership;
 
     /** Wraps a complete record whose checksum has been verified. */
@@ -68,6 +71,7 @@ public final class FileStateRecord {
         buffer.wrap(record);
         membersOffset = 0;
         checkpointStart = 0;
+        neededFrom = 0;
         membership = null;
         return this;
     }
@@ -95,6 +99,11 @@ public final class FileStateRecord {
                     return false;
                 }
                 checkpointStart = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
+            } else if (buffer.getShort(at, LITTLE_ENDIAN) == NEEDED_FROM_SECTION) {
+                if (sectionLength != SIZE_OF_LONG) {
+                    return false;
+                }
+                neededFrom = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
             } else if (buffer.getShort(at, LITTLE_ENDIAN) == MEMBERSHIP_SECTION
                     && !readMembership(at + SECTION_HEADER_LENGTH, sectionLength)) {
                 return false;
@@ -152,6 +161,11 @@ public final class FileStateRecord {
     /** See {@link CheckpointStart}. */
     public long checkpointStart() {
         return checkpointStart;
+    }
+
+    /** See {@link NeededFrom}. */
+    public long neededFrom() {
+        return neededFrom == 0 ? checkpointStart : neededFrom;
     }
 
     public int level() {

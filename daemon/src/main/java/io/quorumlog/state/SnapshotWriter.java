@@ -15,6 +15,7 @@ public final class SnapshotWriter {
     private int length;
     private int sections;
     private long checkpointStart;
+    private long neededFrom;
     private long membershipIndex;
 
     /** Starts a new snapshot. */
@@ -24,6 +25,7 @@ public final class SnapshotWriter {
         length = FileStateRecord.SECTIONS_OFFSET;
         sections = 0;
         checkpointStart = 0;
+        neededFrom = 0;
         membershipIndex = 0;
     }
 
@@ -46,6 +48,14 @@ public final class SnapshotWriter {
     void checkpointStart(final long index) {
         buffer.putLong(addSection(FileStateRecord.CHECKPOINT_SECTION, Long.BYTES), index, LITTLE_ENDIAN);
         checkpointStart = index;
+    }
+
+    /** Must follow {@link #checkpointStart}. */
+    void neededFrom(final long index) {
+        if (index != checkpointStart) {
+            buffer.putLong(addSection(FileStateRecord.NEEDED_FROM_SECTION, Long.BYTES), index, LITTLE_ENDIAN);
+        }
+        neededFrom = index;
     }
 
     void membership(final Membership membership) {
@@ -74,6 +84,7 @@ public final class SnapshotWriter {
                 && record.lastClientIndex() == view.lastClientIndex()
                 && record.trimmedBefore() == view.trimmedBefore()
                 && record.checkpointStart() == checkpointStart
+                && record.neededFrom() == neededFrom
                 && record.level() == view.level();
     }
 

@@ -12,8 +12,9 @@ public final class StateMachine {
     private final FeatureLevel level = new FeatureLevel();
     private final TrimPoint trimPoint = new TrimPoint();
     private final CheckpointStart checkpoint = new CheckpointStart();
+    private final NeededFrom neededFrom = new NeededFrom();
     private final MembershipState membership = new MembershipState();
-    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint, membership};
+    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint, neededFrom, membership};
 
     /** Returns true if startup must read an entry of this kind, because the file headers do not record its effect. */
     public static boolean needsReplay(final byte kind) {
@@ -68,6 +69,10 @@ public final class StateMachine {
 
     public CheckpointStart checkpoint() {
         return checkpoint;
+    }
+
+    public NeededFrom neededFrom() {
+        return neededFrom;
     }
 
     public MembershipState membership() {

@@ -6,6 +6,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,6 +28,7 @@ public final class Checkpointer {
     private final ReplicatedTable table;
     private final Proposer proposer;
     private final Runnable onTableLost;
+    private final LongSupplier oldestReference;
     private final TableEntryBuilder slice = new TableEntryBuilder();
     private final Row row = new Row();
     private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
@@ -36,18 +38,23 @@ public final class Checkpointer {
     private long term;
     private long notBeforeNs = Long.MIN_VALUE;
 
-    /** {@code onTableLost} runs if the log lacks a whole checkpoint, which only cutting off a damaged log can cause. */
+    /**
+     * @param onTableLost runs if the log lacks a whole checkpoint, which only cutting off a damaged log can cause
+     * @param oldestReference a lower bound on the live entries that rows refer to; 0 if none is known
+     */
     public Checkpointer(
             final Raft raft,
             final ReplicaLog log,
             final ReplicatedTable table,
             final Proposer proposer,
-            final Runnable onTableLost) {
+            final Runnable onTableLost,
+            final LongSupplier oldestReference) {
         this.raft = raft;
         this.log = log;
         this.table = table;
         this.proposer = proposer;
         this.onTableLost = onTableLost;
+        this.oldestReference = oldestReference;
     }
 
     /** Lets the next checkpoint start without a pause, because a disk is low on space and waits for it. */
@@ -74,10 +81,19 @@ public final class Checkpointer {
             lastKeyLength = 0;
         }
         if (start != IDLE && !appendSlice()) {
-            proposer.endCheckpoint(start);
+            proposer.endCheckpoint(start, neededFrom(start));
             start = IDLE;
             notBeforeNs = nowNs + MIN_PAUSE_NS + table.rows().bytes() * PAUSE_NS_PER_BYTE;
         }
+        final long last = log.checkpointStart();
+        if (start == IDLE && log.nextFirstIndex() > log.neededFrom() && neededFrom(last) > log.neededFrom() && raft.acceptsControlEntries()) {
+            // Repeating the last checkpoint's start releases files without writing the rows again.
+            proposer.endCheckpoint(last, neededFrom(last));
+        }
+    }
+
+    private long neededFrom(final long checkpointStart) {
+        return Math.min(checkpointStart, Math.max(log.neededFrom(), oldestReference.getAsLong()));
     }
 
     private boolean isDue() {

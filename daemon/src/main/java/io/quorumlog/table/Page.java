@@ -39,6 +39,11 @@ final class Page {
         return rowOffset(slot) + ROW_HEADER_LENGTH;
     }
 
+    /** The first byte of a row's key. */
+    byte type(final int slot) {
+        return bytes[keyOffset(slot)];
+    }
+
     int keyLength(final int slot) {
         return shortAt(rowOffset(slot));
     }

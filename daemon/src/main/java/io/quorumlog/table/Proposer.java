@@ -2,12 +2,14 @@ package io.quorumlog.table;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.record.CheckpointEntry;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,7 +29,7 @@ public final class Proposer {
     private final ReplicaLog log;
     private final ReplicatedTable table;
     private final TableEntryBuilder effects = new TableEntryBuilder();
-    private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
     private boolean isOpen;
     private int room;
@@ -88,13 +90,13 @@ public final class Proposer {
 
     /** Appends the checkpoint of an empty table. */
     void beginTable() {
-        endCheckpoint(log.lastIndex() + 1);
+        endCheckpoint(log.lastIndex() + 1, log.lastIndex() + 1);
     }
 
     /** Appends a checkpoint's last entry. Raft must accept it. */
-    void endCheckpoint(final long start) {
-        checkpoint.putLong(0, start, LITTLE_ENDIAN);
-        table.onCheckpoint(raft.proposeInBatch(RecordKind.CHECKPOINT, false, checkpoint, 0, Long.BYTES), start);
+    void endCheckpoint(final long start, final long neededFrom) {
+        final int length = CheckpointEntry.encode(checkpoint, start, neededFrom);
+        table.onCheckpoint(raft.proposeInBatch(RecordKind.CHECKPOINT, false, checkpoint, 0, length), start);
     }
 
     /**
@@ -107,6 +109,17 @@ public final class Proposer {
         return raft.proposeInBatch(RecordKind.CLIENT, isOpen, payload, offset, length);
     }
 
+    /**
+     * Appends a reserved entry that a row will refer to, and returns its index. The change of that row must follow.
+     *
+     * @param kind an {@linkplain RecordKind#isUnlisted unlisted} one
+     * @param payload this method fills in its first eight bytes
+     */
+    public long appendReferenced(final byte kind, final MutableDirectBuffer payload, final int length) {
+        payload.putLong(0, log.lastClientIndex(), LITTLE_ENDIAN);
+        return raft.proposeInBatch(kind, true, payload, 0, length);
+    }
+
     /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
     public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
         effects.add(TableEntry.PUT, row, 0, keyLength, valueLength);
@@ -117,6 +130,12 @@ public final class Proposer {
     public void delete(final DirectBuffer key, final int keyLength) {
         effects.add(TableEntry.DELETE, key, 0, keyLength, 0);
         table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
+    }
+
+    /** Deletes all rows whose key starts with the first byte of {@code type}. */
+    public void clear(final DirectBuffer type) {
+        effects.add(TableEntry.CLEAR, type, 0, 1, 0);
+        table.rows().apply(TableEntry.CLEAR, type, 0, 1, 0);
     }
 
     /** Overwrites the beginning of a row's value. */

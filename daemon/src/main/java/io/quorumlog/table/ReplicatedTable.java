@@ -131,9 +131,12 @@ public final class ReplicatedTable implements LogListener {
         return stage != Stage.CURRENT;
     }
 
-    /** Whether the rows are exactly those of the log. */
+    /**
+     * Whether the rows are exactly those of the log, and the log has all live entries that they refer to. A log that starts
+     * at a snapshot may lack messages whose deletion it has yet to receive.
+     */
     public boolean isReady() {
-        return stage == Stage.CURRENT && isComplete;
+        return stage == Stage.CURRENT && isComplete && (log.neededFrom() > log.baseIndex() || log.neededFrom() == 0);
     }
 
     public RowMap rows() {

@@ -116,6 +116,10 @@ public final class RowMap {
             final int offset,
             final int length,
             final int valueLength) {
+        if (operation == TableEntry.CLEAR) {
+            clear(source.getByte(offset));
+            return;
+        }
         final boolean exists = find(source, offset, length, found);
         if (operation == TableEntry.PATCH) {
             if (exists && valueLength <= found.valueLength()) {
@@ -124,12 +128,31 @@ public final class RowMap {
             return;
         }
         version++;
+        if (exists && operation == TableEntry.PUT && replace(source, offset, valueLength)) {
+            return;
+        }
         if (exists) {
             remove(found);
         }
         if (operation == TableEntry.PUT) {
             insert(source, offset, length, valueLength);
         }
+    }
+
+    /** Replaces the found row within its page, which needs no search. Returns false if it does not fit. */
+    private boolean replace(final DirectBuffer source, final int offset, final int valueLength) {
+        final Page page = pages.get(found.page);
+        final int growth = valueLength - found.valueLength();
+        if (page.usedBytes() + growth > Page.BYTES) {
+            return false;
+        }
+        page.remove(found.slot);
+        page.insert(found.slot, source, offset, found.keyLength(), valueLength);
+        bytes += growth;
+        if (growth < 0 && !mergeWithNext(found.page)) {
+            mergeWithNext(found.page - 1);
+        }
+        return true;
     }
 
     private void insert(final DirectBuffer source, final int offset, final int length, final int valueLength) {
@@ -183,6 +206,33 @@ public final class RowMap {
     private Page removePage(final int page) {
         prefixes.removeAt(page);
         return pages.remove(page);
+    }
+
+    /** Drops whole pages where it can, because there may be millions of rows. */
+    private void clear(final byte type) {
+        int kept = 0;
+        for (int number = 0; number < pages.size(); number++) {
+            final Page page = pages.get(number);
+            bytes -= page.usedBytes();
+            if (page.type(0) == type && page.type(page.count() - 1) == type) {
+                continue;
+            }
+            if (Byte.compareUnsigned(page.type(0), type) <= 0) {
+                for (int slot = page.count() - 1; slot >= 0 && Byte.compareUnsigned(page.type(slot), type) >= 0; slot--) {
+                    if (page.type(slot) == type) {
+                        page.remove(slot);
+                    }
+                }
+            }
+            bytes += page.usedBytes();
+            pages.set(kept, page);
+            prefixes.setLong(kept++, page.firstPrefix());
+        }
+        while (pages.size() > kept) {
+            removePage(pages.size() - 1);
+        }
+        countsByType[Byte.toUnsignedInt(type)] = 0;
+        version++;
     }
 
     void clear() {

@@ -8,8 +8,24 @@ package io.quorumlog.table;
  * @param searchReads earlier runs that searches for a repeated sequence number read per iteration
  * @param unnamedWriters one more evicts the least recently used
  * @param namedWriters one more is refused, because a named writer must never be forgotten
+ * @param tableBytes the size of all rows at which streams may not grow
+ * @param fanOut pointers per node of a stream's index, from 2 to 16
+ * @param streamSeeks random reads of the log that all stream commands together start per iteration
  */
 public record TableLimits(
-        int checkpointSliceBytes, int loadSliceBytes, int searchReads, int unnamedWriters, int namedWriters) {
+        int checkpointSliceBytes, int loadSliceBytes, int searchReads, int unnamedWriters, int namedWriters, long tableBytes, int fanOut, int streamSeeks) {
+    public static final long DEFAULT_TABLE_BYTES = 32 << 20;
+
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
+
+    /** With the default limits for streams. */
+    public TableLimits(
+            final int checkpointSliceBytes, final int loadSliceBytes, final int searchReads, final int unnamedWriters, final int namedWriters) {
+        this(checkpointSliceBytes, loadSliceBytes, searchReads, unnamedWriters, namedWriters, DEFAULT_TABLE_BYTES, 16, 32);
+    }
+
+    public TableLimits withStreams(final long newTableBytes, final int newFanOut, final int newStreamSeeks) {
+        return new TableLimits(
+                checkpointSliceBytes, loadSliceBytes, searchReads, unnamedWriters, namedWriters, newTableBytes, newFanOut, newStreamSeeks);
+    }
 }

@@ -14,6 +14,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
@@ -456,6 +457,23 @@ class FakeLog implements ReplicatedLog {
     @Override
     public Proposer proposer() {
         throw new UnsupportedOperationException("batches are tested with a real replica");
+    }
+
+    /** Streams are tested with real replicas. Here there are none. */
+    @Override
+    public Streams streams() {
+        final ReplicaLog empty = new LogFixture(1024).log;
+        return new Streams(empty, new ReplicatedTable(empty, TableLimits.DEFAULT), null, 1024);
+    }
+
+    @Override
+    public boolean passInternal(final EntryCursor cursor) {
+        throw new UnsupportedOperationException("ALL is tested with real replicas");
+    }
+
+    @Override
+    public LogRecord nextEntry(final EntryCursor cursor, final boolean isVerified) {
+        throw new UnsupportedOperationException("ALL is tested with real replicas");
     }
 
     /** An empty table that can only be read. */

@@ -14,8 +14,11 @@ public final class Level {
     public static final int WRITERS = 3;
     /** Membership changes. */
     public static final int MEMBERSHIP = 4;
+
+    /** Named streams. */
+    public static final int STREAMS = 5;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = MEMBERSHIP;
+    public static final int NEWEST = STREAMS;
 
     private Level() {}
 }

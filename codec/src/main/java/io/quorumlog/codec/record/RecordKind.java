@@ -19,12 +19,18 @@ public final class RecordKind {
     public static final byte TRIM = 5;
     /** Changes to the replicated table: a {@link TableEntry}. */
     public static final byte TABLE = 6;
-    /** Every row of the table has been written since the index in the payload. Its own index means an empty table. */
+    /** Says from where the table can be loaded: a {@link CheckpointEntry}. */
     public static final byte CHECKPOINT = 7;
     /** All members of the cluster: a {@link MembersEntry}. In force as soon as it is appended. */
     public static final byte MEMBERS = 8;
+
+    /** A message of a named stream: a {@link MessageEntry}. */
+    public static final byte MESSAGE = 9;
+
+    /** A node of a stream's index: the index of the last client entry before it (8), and pointers. */
+    public static final byte NODE = 10;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = MEMBERS;
+    public static final byte LAST_ENTRY_KIND = NODE;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -53,8 +59,10 @@ public final class RecordKind {
         new Row("level", 2, Short.BYTES),
         new Row("trim", 2, Long.BYTES),
         new Row("table", 3, ANY_LENGTH),
-        new Row("checkpoint", 3, Long.BYTES),
+        new Row("checkpoint", 3, ANY_LENGTH),
         new Row("members", 4, ANY_LENGTH),
+        new Row("message", 5, ANY_LENGTH),
+        new Row("node", 5, ANY_LENGTH),
     };
 
     private RecordKind() {}
@@ -70,11 +78,28 @@ public final class RecordKind {
         if (kind == TABLE) {
             return TableEntry.isWellFormed(payload, offset, payloadLength);
         }
+        if (kind == CHECKPOINT) {
+            return CheckpointEntry.isWellFormed(payload, offset, payloadLength);
+        }
+        if (kind == MESSAGE) {
+            return MessageEntry.isWellFormed(payload, offset, payloadLength);
+        }
+        if (kind == NODE) {
+            return payloadLength > Long.BYTES && payloadLength <= Long.BYTES + TableEntry.MAX_ROW_BYTES;
+        }
         if (kind == MEMBERS) {
             return MembersEntry.decode(payload, offset, payloadLength) != null;
         }
         final int expected = isEntry(kind) ? ENTRIES[kind - CLIENT].payloadLength() : ANY_LENGTH;
         return expected == ANY_LENGTH || expected == payloadLength;
+    }
+
+    /**
+     * Whether entries of this kind are too frequent to be listed in memory. Instead, their payloads start with the index
+     * of the last client entry before them.
+     */
+    public static boolean isUnlisted(final byte kind) {
+        return kind == TABLE || kind == MESSAGE || kind == NODE;
     }
 
     /** Returns the name that {@code --dump} prints for an entry. */

@@ -24,6 +24,9 @@ public final class TableEntry {
     /** Deletes a row, if it exists. */
     public static final byte DELETE = 3;
 
+    /** Deletes all rows whose key starts with the same byte as this key. Only from {@link Level#STREAMS} on. */
+    public static final byte CLEAR = 4;
+
     public static final int EFFECTS_OFFSET = Long.BYTES;
     public static final int KEY_LENGTH_OFFSET = 1;
     public static final int VALUE_LENGTH_OFFSET = KEY_LENGTH_OFFSET + Short.BYTES;
@@ -45,7 +48,7 @@ public final class TableEntry {
             final byte operation = payload.getByte(at);
             final int keyLength = unsignedShort(payload, at + KEY_LENGTH_OFFSET);
             final int rowLength = keyLength + unsignedShort(payload, at + VALUE_LENGTH_OFFSET);
-            if (operation < PUT || operation > DELETE || keyLength == 0 || rowLength > MAX_ROW_BYTES) {
+            if (operation < PUT || operation > CLEAR || keyLength == 0 || rowLength > MAX_ROW_BYTES) {
                 return false;
             }
             at += EFFECT_HEADER_LENGTH + rowLength;

@@ -57,10 +57,21 @@ public final class IndexList {
 
     /** The greatest number, at most {@code index}, that is not in the list. */
     public long lastAbsentAtMost(final long index) {
-        long absent = index;
-        for (int i = countBelow(index + 1) - 1; i >= 0 && indexes[i] == absent; i--) {
-            absent--;
+        int high = countBelow(index + 1) - 1;
+        if (high < 0 || indexes[high] != index) {
+            return index;
         }
-        return absent;
+        // Streams make long runs of consecutive indexes. Within a run, an index minus its position is constant.
+        final long runKey = index - high;
+        int low = 0;
+        while (low < high) {
+            final int middle = (low + high) >>> 1;
+            if (indexes[middle] - middle == runKey) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return indexes[low] - 1;
     }
 }

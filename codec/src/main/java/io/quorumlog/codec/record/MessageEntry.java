@@ -1,0 +1,61 @@
+package io.quorumlog.codec.record;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The layout of a {@link RecordKind#MESSAGE} entry. All numbers are little-endian.
+ *
+ * <pre>
+ *  lastClientIndex (8) | ID: ms (8) | ID: sequence (8) | nameLength (2) | stream name | fields
+ * </pre>
+ *
+ * The fields are a RESP array of bulk strings, so that a reply can copy them in pieces of any size.
+ */
+public final class MessageEntry {
+    public static final int MAX_NAME_LENGTH = 256;
+
+    private static final int MS_OFFSET = Long.BYTES;
+    private static final int SEQUENCE_OFFSET = MS_OFFSET + Long.BYTES;
+    private static final int NAME_LENGTH_OFFSET = SEQUENCE_OFFSET + Long.BYTES;
+
+    /** Within the payload. */
+    public static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Short.BYTES;
+
+    private MessageEntry() {}
+
+    /** Writes the ID and the name's length to a payload that starts at offset 0. */
+    public static void encodeHeader(
+            final MutableDirectBuffer payload, final long ms, final long sequence, final int nameLength) {
+        payload.putLong(MS_OFFSET, ms, LITTLE_ENDIAN);
+        payload.putLong(SEQUENCE_OFFSET, sequence, LITTLE_ENDIAN);
+        payload.putShort(NAME_LENGTH_OFFSET, (short) nameLength, LITTLE_ENDIAN);
+    }
+
+    static boolean isWellFormed(final DirectBuffer payload, final int offset, final int length) {
+        if (length <= NAME_OFFSET) {
+            return false;
+        }
+        final int nameLength = Short.toUnsignedInt(payload.getShort(offset + NAME_LENGTH_OFFSET, LITTLE_ENDIAN));
+        return nameLength <= MAX_NAME_LENGTH && NAME_OFFSET + nameLength < length;
+    }
+
+    public static long ms(final LogRecord entry) {
+        return entry.buffer().getLong(LogRecord.HEADER_LENGTH + MS_OFFSET, LITTLE_ENDIAN);
+    }
+
+    public static long sequence(final LogRecord entry) {
+        return entry.buffer().getLong(LogRecord.HEADER_LENGTH + SEQUENCE_OFFSET, LITTLE_ENDIAN);
+    }
+
+    public static int nameLength(final LogRecord entry) {
+        return entry.buffer().getShort(LogRecord.HEADER_LENGTH + NAME_LENGTH_OFFSET, LITTLE_ENDIAN);
+    }
+
+    /** Within the record. The fields extend to its end. */
+    public static int fieldsOffset(final LogRecord entry) {
+        return LogRecord.HEADER_LENGTH + NAME_OFFSET + nameLength(entry);
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorumlog.stream;
+
+import java.util.Arrays;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * A list of pointers into a stream's index, in the order of IDs. A pointer has a log index, the number of messages under
+ * it, and the last of their IDs. It points to a message if that number is 1, and otherwise to a node, which is another list.
+ *
+ * <p>A pointer is encoded as four {@link Varints}: the differences of its milliseconds, sequence number and index from the
+ * previous pointer's, and the number of messages. The sequence number starts again from 0 if the milliseconds differ. The
+ * index can fall, so its difference has the sign in the lowest bit.
+ */
+final class Pointers {
+    static final int MAX_FAN_OUT = 16;
+    static final int MAX_POINTER_BYTES = 4 * Varints.MAX_LENGTH;
+
+    private static final int MS = 0;
+    private static final int SEQUENCE = 1;
+    private static final int INDEX = 2;
+    private static final int COUNT = 3;
+    private static final int FIELDS = 4;
+
+    private long[] values = new long[MAX_FAN_OUT * FIELDS];
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    long ms(final int slot) {
+        return values[slot * FIELDS + MS];
+    }
+
+    long sequence(final int slot) {
+        return values[slot * FIELDS + SEQUENCE];
+    }
+
+    long index(final int slot) {
+        return values[slot * FIELDS + INDEX];
+    }
+
+    long count(final int slot) {
+        return values[slot * FIELDS + COUNT];
+    }
+
+    /** The number of messages under all pointers. */
+    long total() {
+        long total = 0;
+        for (int slot = 0; slot < size; slot++) {
+            total += count(slot);
+        }
+        return total;
+    }
+
+    Pointers clear() {
+        size = 0;
+        return this;
+    }
+
+    void add(final long ms, final long sequence, final long index, final long count) {
+        if (size * FIELDS == values.length) {
+            values = Arrays.copyOf(values, 2 * values.length);
+        }
+        set(size++, ms, sequence, index, count);
+    }
+
+    Pointers addAll(final Pointers other) {
+        for (int slot = 0; slot < other.size; slot++) {
+            add(other.ms(slot), other.sequence(slot), other.index(slot), other.count(slot));
+        }
+        return this;
+    }
+
+    void set(final int slot, final long ms, final long sequence, final long index, final long count) {
+        values[slot * FIELDS + MS] = ms;
+        values[slot * FIELDS + SEQUENCE] = sequence;
+        values[slot * FIELDS + INDEX] = index;
+        values[slot * FIELDS + COUNT] = count;
+    }
+
+    void remove(final int slot) {
+        size--;
+        System.arraycopy(values, (slot + 1) * FIELDS, values, slot * FIELDS, (size - slot) * FIELDS);
+    }
+
+    /** Returns the offset after the last pointer. */
+    int encode(final MutableDirectBuffer target, final int offset) {
+        int at = offset;
+        long ms = 0;
+        long sequence = 0;
+        long index = 0;
+        for (int slot = 0; slot < size; slot++) {
+            final long distance = index(slot) - index;
+            at = Varints.put(target, at, ms(slot) - ms);
+            at = Varints.put(target, at, sequence(slot) - (ms(slot) == ms ? sequence : 0));
+            at = Varints.put(target, at, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
+            at = Varints.put(target, at, count(slot));
+            ms = ms(slot);
+            sequence = sequence(slot);
+            index = index(slot);
+        }
+        return at;
+    }
+
+    /** Adds the pointers that fill the rest of the input. */
+    Pointers addEncoded(final Varints input) {
+        long ms = 0;
+        long sequence = 0;
+        long index = 0;
+        while (input.hasNext()) {
+            final long later = input.next();
+            ms += later;
+            sequence = input.next() + (later == 0 ? sequence : 0);
+            final long distance = input.next();
+            index += (distance >>> 1) ^ -(distance & 1);
+            add(ms, sequence, index, input.next());
+        }
+        return this;
+    }
+}

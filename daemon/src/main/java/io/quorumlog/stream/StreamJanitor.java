@@ -1,0 +1,130 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Makes a leader visit all streams, a slice per iteration. It deletes the expired ones, and finds the oldest live message,
+ * at which the deletion of files must stop. A pass runs only if a stream is due or a trim is waiting.
+ */
+public final class StreamJanitor {
+    private static final int ROWS_PER_ITERATION = 256;
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final RowMap rows;
+    private final Streams streams;
+    private final StreamWriter writer;
+    private final Row row = new Row();
+    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+
+    /** 0 between passes. */
+    private int lastKeyLength;
+
+    private long term;
+    private long notBeforeNs = Long.MIN_VALUE;
+    private long versionAtStart;
+    private long oldestInPass;
+    private long oldest;
+
+    public StreamJanitor(final Raft raft, final ReplicaLog log, final ReplicatedTable table, final Streams streams) {
+        this.raft = raft;
+        this.log = log;
+        this.streams = streams;
+        rows = table.rows();
+        writer = streams.writer();
+    }
+
+    /**
+     * A lower bound on the log indexes of all live messages and nodes; 0 if none is known. A result of an earlier term does
+     * not count, because the deletions that it rests on may have been replaced.
+     */
+    public long oldestLiveIndex() {
+        if (streams.count() == 0) {
+            return Long.MAX_VALUE;
+        }
+        return term == raft.term() ? oldest : 0;
+    }
+
+    /** Takes the next step, if one is due. No batch may be open. */
+    public void onIteration(final long nowNs) {
+        if (streams.count() == 0) {
+            lastKeyLength = 0;
+            writer.nextExpiryMs = 0;
+            return;
+        }
+        if (!raft.acceptsControlEntries() || !streams.isReady()) {
+            return;
+        }
+        if (raft.term() != term) {
+            term = raft.term();
+            lastKeyLength = 0;
+            oldest = 0;
+            versionAtStart = -1;
+            writer.nextExpiryMs = 0;
+        }
+        if (lastKeyLength == 0 && nowNs >= notBeforeNs && isDue()) {
+            lastKey.putByte(0, StreamRow.TYPE);
+            lastKeyLength = 1;
+            versionAtStart = rows.version();
+            oldestInPass = log.lastIndex() + 1;
+            writer.nextExpiryMs = Long.MAX_VALUE;
+        }
+        if (lastKeyLength > 0 && !visitSlice()) {
+            lastKeyLength = 0;
+            oldest = oldestInPass;
+            notBeforeNs = nowNs + PAUSE_NS;
+        }
+    }
+
+    private boolean isDue() {
+        return writer.nextExpiryMs == 0
+                || streams.isDue(writer.nextExpiryMs)
+                || (log.nextFirstIndex() > log.neededFrom() && rows.version() != versionAtStart);
+    }
+
+    /** Returns false if no streams are left. */
+    private boolean visitSlice() {
+        int visited = 0;
+        do {
+            if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
+                return false;
+            }
+            lastKeyLength = row.keyLength();
+            lastKey.putBytes(0, row.buffer(), row.keyOffset(), lastKeyLength);
+            streams.selectRow(row);
+            if (!streams.deleteIfExpired()) {
+                visit(streams.row());
+            }
+        } while (++visited < ROWS_PER_ITERATION && streams.reader().maySeek());
+        return true;
+    }
+
+    private void visit(final StreamRow stream) {
+        writer.expireAt(stream.expiresAtMs);
+        if (stream.length == 0) {
+            return;
+        }
+        if (stream.oldestIndex == StreamRow.UNKNOWN) {
+            stream.oldestIndex = streams.tree().find(stream.trimmed);
+            // Stored, so that later passes read nothing for a quiet stream. A full disk must not stop the pass.
+            if (writer.reserveChange()) {
+                writer.store();
+                writer.endBatch();
+            }
+        }
+        oldestInPass = Math.min(oldestInPass, stream.oldestIndex);
+    }
+
+    /** Whether the next iteration should not wait. */
+    public boolean isBusy() {
+        return lastKeyLength > 0 && raft.term() == term && raft.acceptsControlEntries();
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Invariant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads messages and index nodes from the log. It caches nodes, and counts the reads that may have to wait for the disk, so
+ * that commands can pause before they delay a heartbeat.
+ */
+public final class StreamReader {
+    /** About 600 KiB when all are used. */
+    private static final int CACHE_BITS = 10;
+
+    /** A message that is at most this many entries from the previous one is probably in the same read buffer. */
+    private static final int NEAR_ENTRIES = 64;
+
+    private final ReplicaLog log;
+    private final int seeksPerIteration;
+    private final EntryCursor messages = new EntryCursor(1);
+    private final EntryCursor nodes = new EntryCursor(1);
+    private final Varints input = new Varints();
+    private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
+    private int seeks;
+
+    /** Index and term identify an entry, so a node that another leader has replaced is never found. */
+    private static final class CachedNode {
+        final Pointers pointers = new Pointers();
+        long index;
+        long term;
+    }
+
+    StreamReader(final ReplicaLog log, final int seeksPerIteration) {
+        this.log = log;
+        this.seeksPerIteration = seeksPerIteration;
+    }
+
+    void onIteration() {
+        seeks = 0;
+    }
+
+    /** Whether a further lookup should start in this iteration. */
+    public boolean maySeek() {
+        return seeks < seeksPerIteration;
+    }
+
+    /**
+     * The message at a log index, valid until the log is used again.
+     *
+     * @param isVerified false only for a message that the caller verifies at another time
+     */
+    public LogRecord message(final long index, final boolean isVerified) {
+        seeks += Math.abs(index - messages.index()) > NEAR_ENTRIES ? 1 : 0;
+        return read(messages, index, RecordKind.MESSAGE, isVerified);
+    }
+
+    /** The node at a log index, valid until the next call. Callers must not modify it. */
+    Pointers node(final long index) {
+        checkStored(index);
+        final int slot = (int) ((index * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - CACHE_BITS));
+        CachedNode cached = cache[slot];
+        if (cached == null) {
+            cached = new CachedNode();
+            cache[slot] = cached;
+        }
+        final long term = log.termAt(index);
+        if (cached.index != index || cached.term != term) {
+            seeks++;
+            final LogRecord entry = read(nodes, index, RecordKind.NODE, true);
+            input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
+            cached.pointers.clear().addEncoded(input);
+            cached.index = index;
+            cached.term = term;
+        }
+        return cached.pointers;
+    }
+
+    private LogRecord read(final EntryCursor cursor, final long index, final byte kind, final boolean isVerified) {
+        checkStored(index);
+        log.reader().moveTo(cursor, index);
+        final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
+        Invariant.check(entry.kind() == kind, "a stream points to another kind (index, kind)", index, entry.kind());
+        return entry;
+    }
+
+    private void checkStored(final long index) {
+        Invariant.check(
+                index > log.baseIndex() && index <= log.lastIndex(),
+                "a stream points outside the log (index, base)",
+                index,
+                log.baseIndex());
+    }
+}

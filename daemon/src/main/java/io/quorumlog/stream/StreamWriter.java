@@ -1,0 +1,171 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.table.Proposer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Changes the {@linkplain Streams#select selected} stream, on the leader. Does not allocate.
+ *
+ * <p>A change has three steps: a {@code reserve} method, which alone can fail; the changes that it covers; and
+ * {@link #store}. A command that has added no message must then call {@link #endBatch}.
+ */
+public final class StreamWriter {
+    /** Room beside a message in a peer frame, for the nodes and effects of an index of any height. */
+    private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
+
+    private final ReplicaLog log;
+    private final Proposer proposer;
+    private final StreamRow stream;
+    private final StreamIndex index;
+    private final int maxMessageBytes;
+    private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
+    private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
+
+    /** No stream expires before this, as far as this leader has set or seen. */
+    long nextExpiryMs;
+
+    StreamWriter(
+            final ReplicaLog log, final Proposer proposer, final StreamRow stream, final StreamIndex index, final int maxEntryBytes) {
+        this.log = log;
+        this.proposer = proposer;
+        this.stream = stream;
+        this.index = index;
+        maxMessageBytes = Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
+    }
+
+    /** The limit on a message's whole payload. */
+    public int maxMessageBytes() {
+        return maxMessageBytes;
+    }
+
+    /** Where a message's fields start in its payload. */
+    public int fieldsOffset() {
+        return MessageEntry.NAME_OFFSET + stream.nameLength();
+    }
+
+    /** The payload of the next message. The caller writes the fields. */
+    public MutableDirectBuffer message() {
+        return message;
+    }
+
+    /** Covers one {@link #add} and one {@link #trim}. Returns false if Raft accepts nothing now. */
+    public boolean reserveAdd(final int payloadLength) {
+        final int nodes = index.nodesForAdd(stream);
+        final int listBytes = nodes * index.maxListBytes();
+        return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes());
+    }
+
+    /** Covers this many calls of {@link #remove}. */
+    public boolean reserveRemove(final int messages) {
+        final int nodes = messages * stream.height;
+        return proposer.reserve(nodes, nodes * index.maxListBytes(), messages * index.maxListBytes() + changeBytes());
+    }
+
+    /** Covers one of the other changes. */
+    public boolean reserveChange() {
+        return reserve(changeBytes());
+    }
+
+    /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
+    public boolean reserve(final int effectBytes) {
+        return proposer.reserve(0, 0, effectBytes);
+    }
+
+    private int changeBytes() {
+        return stream.maxEffectBytes() + StreamIndex.dropBytes(stream);
+    }
+
+    public int deleteBytes() {
+        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream);
+    }
+
+    /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
+    public long add(final StreamId id, final int payloadLength) {
+        MessageEntry.encodeHeader(message, id.ms(), id.sequence(), stream.nameLength());
+        message.putBytes(MessageEntry.NAME_OFFSET, stream.buffer, StreamRow.NAME_OFFSET, stream.nameLength());
+        final long logIndex = proposer.appendReferenced(RecordKind.MESSAGE, message, payloadLength);
+        stream.number = stream.number == 0 ? logIndex : stream.number;
+        stream.oldestIndex = stream.length == 0 ? logIndex : stream.oldestIndex;
+        stream.lastId.set(id);
+        stream.entriesAdded++;
+        stream.length++;
+        index.add(stream, id, logIndex);
+        return logIndex;
+    }
+
+    /** Removes the oldest messages, at most all. */
+    public void trim(final long count) {
+        if (count == stream.length) {
+            index.drop(stream);
+        } else if (count > 0) {
+            stream.trimmed += count;
+            stream.length -= count;
+            stream.oldestIndex = StreamRow.UNKNOWN;
+        }
+    }
+
+    /** Removes the live message with this rank and ID. */
+    public void remove(final long rank, final StreamId id) {
+        if (rank == stream.trimmed) {
+            trim(1);
+        } else {
+            index.remove(stream, rank);
+            stream.length--;
+        }
+        if (id.compare(stream.maxDeletedId) > 0) {
+            stream.maxDeletedId.set(id);
+        }
+    }
+
+    /** No live message may be above {@code lastId}. */
+    public void setIds(final StreamId lastId, final StreamId maxDeletedId, final long entriesAdded) {
+        stream.lastId.set(lastId);
+        stream.maxDeletedId.set(maxDeletedId);
+        stream.entriesAdded = entriesAdded;
+    }
+
+    /** 0 means never. */
+    public void expireAt(final long timeMs) {
+        stream.expiresAtMs = timeMs;
+        nextExpiryMs = timeMs == 0 ? nextExpiryMs : Math.min(nextExpiryMs, timeMs);
+    }
+
+    public void store() {
+        proposer.put(stream.buffer, stream.keyLength, stream.encodeValue());
+    }
+
+    /** Deletes the stream. Takes the place of {@link #store}. */
+    public void delete() {
+        index.drop(stream);
+        proposer.delete(stream.buffer, stream.keyLength);
+        stream.reset();
+    }
+
+    /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
+    public boolean deleteAll() {
+        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1))) {
+            return false;
+        }
+        type.putByte(0, StreamRow.TYPE);
+        proposer.clear(type);
+        type.putByte(0, StreamIndex.TYPE);
+        proposer.clear(type);
+        return true;
+    }
+
+    /**
+     * Gives the changes an entry, and returns its index. It also keeps them from coming between two appends of a writer's
+     * run, which amends the batch's last effect.
+     */
+    public long endBatch() {
+        proposer.endBatch();
+        return log.lastIndex();
+    }
+}

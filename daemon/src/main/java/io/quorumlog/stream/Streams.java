@@ -1,0 +1,178 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.List;
+import org.agrona.DirectBuffer;
+
+/**
+ * The named streams that result from this member's whole log, including uncommitted entries. {@link #select} chooses the
+ * stream that the other methods concern, until the end of the current request. The table must be ready.
+ */
+public final class Streams {
+    private final ReplicaLog log;
+    private final ReplicatedTable table;
+    private final RowMap rows;
+    private final StreamRow stream = new StreamRow();
+    private final StreamReader reader;
+    private final StreamIndex index;
+    private final StreamWriter writer;
+    private final StreamTree tree;
+    private final Row row = new Row();
+    private long wallMs;
+    private boolean mayExpire;
+
+    public Streams(final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
+        this.log = log;
+        this.table = table;
+        rows = table.rows();
+        reader = new StreamReader(log, table.limits().streamSeeks());
+        index = new StreamIndex(table, proposer, reader);
+        writer = new StreamWriter(log, proposer, stream, index, maxEntryBytes);
+        tree = new StreamTree(reader);
+    }
+
+    /**
+     * Starts an iteration.
+     *
+     * @param isExpiring whether this member leads and trusts its clock
+     */
+    public void time(final long wallClockMs, final boolean isExpiring) {
+        wallMs = wallClockMs;
+        mayExpire = isExpiring;
+        reader.onIteration();
+    }
+
+    /** The time that the next entry gets. */
+    public long nowMs() {
+        return Math.max(wallMs, log.lastTimestampMs());
+    }
+
+    public boolean isReady() {
+        return table.isReady();
+    }
+
+    /** Changes whenever a stream may have changed. */
+    public long version() {
+        return rows.version();
+    }
+
+    /** No live message or node is below this log index. */
+    public long neededFrom() {
+        return log.neededFrom();
+    }
+
+    public int count() {
+        return rows.count(StreamRow.TYPE);
+    }
+
+    public long maxTableBytes() {
+        return table.limits().tableBytes();
+    }
+
+    /** The last eighth of the table is for the streams that exist, whose rows grow with the logarithm of their length. */
+    public boolean hasRoom(final boolean isNewStream) {
+        return rows.bytes() < maxTableBytes() - (isNewStream ? maxTableBytes() / 8 : 0);
+    }
+
+    /**
+     * Like {@link #find}, but a leader first deletes the stream if it has expired. A stream exists until that deletion, so
+     * clocks never make members disagree.
+     */
+    public boolean select(final DirectBuffer name, final int offset, final int length) {
+        return find(name, offset, length) && !deleteIfExpired();
+    }
+
+    /** Selects a stream, and returns whether it exists. If not, its {@link #row()} is that of an empty one. */
+    public boolean find(final DirectBuffer name, final int offset, final int length) {
+        if (length <= MessageEntry.MAX_NAME_LENGTH) {
+            stream.setName(name, offset, length);
+            if (rows.find(stream.buffer, 0, stream.keyLength, row)) {
+                stream.decodeValue(row);
+                return true;
+            }
+        }
+        stream.reset();
+        return false;
+    }
+
+    /** Selects the stream in a row of the table. */
+    void selectRow(final Row found) {
+        stream.buffer.putBytes(0, found.buffer(), found.keyOffset(), found.keyLength());
+        stream.keyLength = found.keyLength();
+        stream.decodeValue(found);
+    }
+
+    boolean isDue(final long expiresAtMs) {
+        return mayExpire && expiresAtMs != 0 && expiresAtMs < nowMs();
+    }
+
+    boolean deleteIfExpired() {
+        if (!isDue(stream.expiresAtMs) || !writer.reserve(writer.deleteBytes())) {
+            return false;
+        }
+        writer.delete();
+        writer.endBatch();
+        return true;
+    }
+
+    public StreamRow row() {
+        return stream;
+    }
+
+    /** The selected stream's index as it is now. Valid until the next call of this method or the following one. */
+    public StreamTree tree() {
+        index.readRoot(stream, tree.root);
+        return tree.withTrimmed(stream.trimmed);
+    }
+
+    /** An index as it was at a {@link StreamTree#snapshot}. */
+    public StreamTree tree(final byte[] snapshot) {
+        return tree.restore(snapshot);
+    }
+
+    public StreamReader reader() {
+        return reader;
+    }
+
+    public StreamWriter writer() {
+        return writer;
+    }
+
+    /**
+     * Lists about {@code count} names in the order of their hashes, so that a cursor stays valid whatever changes.
+     *
+     * @param cursor 0 at the start
+     * @param maxBytes the total length of names at which it stops earlier
+     * @return the next cursor; 0 at the end
+     */
+    public long scan(final long cursor, final long count, final int maxBytes, final List<byte[]> names) {
+        if (cursor >>> (StreamRow.HASH_LENGTH * Byte.SIZE) != 0) {
+            return 0;
+        }
+        // A key without its last byte sorts before all keys with this hash, even that of the empty name.
+        StreamRow.putHash(stream.buffer, cursor);
+        long lastHash = -1;
+        int bytes = 0;
+        for (boolean has = rows.findAfter(stream.buffer, 0, StreamRow.NAME_OFFSET - 1, row);
+                has && StreamRow.isStream(row);
+                has = rows.next(row)) {
+            final long hash = StreamRow.hash(row);
+            if (hash != lastHash && (names.size() >= count || bytes >= maxBytes)) {
+                return hash;
+            }
+            if (hash >= cursor) {
+                final byte[] name = new byte[row.keyLength() - StreamRow.NAME_OFFSET];
+                row.buffer().getBytes(row.keyOffset() + StreamRow.NAME_OFFSET, name);
+                names.add(name);
+                bytes += name.length;
+                lastHash = hash;
+            }
+        }
+        return 0;
+    }
+}
