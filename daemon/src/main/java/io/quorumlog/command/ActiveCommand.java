@@ -63,4 +63,7 @@ public interface ActiveCommand {
 
     /** {@link CommandContext#mayBlock} has become false. */
     default void onBlockingEnded() {}
+
+    /** The connection is gone. */
+    default void onClose() {}
 }

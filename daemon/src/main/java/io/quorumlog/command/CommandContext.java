@@ -172,6 +172,11 @@ public final class CommandContext {
         return isRetry ? firstSeenNs : log.nowNs();
     }
 
+    /** Whether the current request has run before, and had to wait. */
+    public boolean isRetry() {
+        return isRetry;
+    }
+
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
         if (!isTaken && !isRetry) {
@@ -250,6 +255,9 @@ public final class CommandContext {
     /** Releases what the connection holds. */
     public void close() {
         pending.release();
+        if (active != null) {
+            active.onClose();
+        }
         if (transaction != null) {
             transaction.end();
         }

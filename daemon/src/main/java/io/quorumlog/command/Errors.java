@@ -2,22 +2,34 @@ package io.quorumlog.command;
 
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
+import java.util.Locale;
+import java.util.Set;
 
 /** Errors for requests that are wrong in themselves, whatever the node's state. Each begins with its code. */
 public final class Errors {
     /** Digits of the largest number. If an argument is correct and longer than this, it is a payload. */
     private static final int LONGEST_NUMBER = 19;
 
+    /** The Redis commands for other data types that an application is likely to send first. */
+    private static final Set<String> OF_OTHER_TYPES = Set.of(
+            ("GET SET SETEX SETNX MGET MSET INCR INCRBY DECR HGET HSET HMGET HMSET HGETALL HDEL LPUSH RPUSH LPOP RPOP BLPOP"
+                            + " BRPOP LRANGE LLEN SADD SREM SMEMBERS ZADD ZCOUNT ZRANGE ZRANGEBYSCORE ZPOPMIN EVAL EVALSHA")
+                    .split(" "));
+
     private Errors() {}
 
-    /** Client libraries look for this exact text. */
+    /** Client libraries look for the start of this text. */
     public static String unknownCommand(final Request request) {
-        return "ERR unknown command '" + request.echo(0) + "'";
+        final String name = request.echo(0);
+        return "ERR unknown command '" + name + "'"
+                + (OF_OTHER_TYPES.contains(name.toUpperCase(Locale.ROOT)) ? "; of Redis' data types, only streams are supported" : "");
     }
 
     public static String wrongNumberOfArguments(final Command command) {
-        return "ERR wrong number of arguments for '" + command.lowerCaseName() + "'";
+        return "ERR wrong number of arguments for '" + command.lowerCaseName()
+                + (command.is(CommandFlag.AS_IN_REDIS) ? "' command" : "'");
     }
 
     public static String notInRange(
@@ -49,6 +61,9 @@ public final class Errors {
         final String refusal = auth.refusal(command, request.argumentCount());
         if (refusal != null) {
             return refusal;
+        }
+        if (command == Command.XADD) {
+            return "TOOBIG a message of " + argumentBytes(request) + " bytes exceeds max-entry-bytes=" + maxEntryBytes;
         }
         final int payload = command.payloadArgument();
         int longest = 1;

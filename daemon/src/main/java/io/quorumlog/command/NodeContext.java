@@ -13,6 +13,7 @@ public final class NodeContext {
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
     private final LogRecord view = new LogRecord();
     private final ReadOptions readOptions = new ReadOptions();
+    private final ReadMemory readMemory = new ReadMemory();
     private final TransactionMemory transactionMemory = new TransactionMemory();
     private @Nullable String lastLeaderAddress;
 
@@ -40,6 +41,10 @@ public final class NodeContext {
 
     public ReplySlots slots() {
         return slots;
+    }
+
+    public ReadMemory readMemory() {
+        return readMemory;
     }
 
     TransactionMemory transactionMemory() {

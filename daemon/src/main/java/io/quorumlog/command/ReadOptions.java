@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of a READ, {@code from [COUNT n] [BLOCK ms] [FRESH]}, the options in any order and case, each once at most;
- * of a TAIL, {@code from [FRESH]}; and of an EVENTS, {@code [from] [BLOCK ms]}.
+ * The arguments of a READ, {@code from [COUNT n] [BLOCK ms] [FRESH] [ALL]}, the options in any order and case, each once at most;
+ * of a TAIL, {@code from [FRESH] [ALL]}; and of an EVENTS, {@code [from] [BLOCK ms]}.
  */
 public final class ReadOptions {
     private static final long DEFAULT_COUNT = 100;
@@ -15,6 +15,8 @@ public final class ReadOptions {
     private static final byte[] COUNT = "COUNT".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] BLOCK = "BLOCK".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FRESH = "FRESH".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] ALL = "ALL".getBytes(StandardCharsets.US_ASCII);
 
     /** What {@link #from()} means. */
     public enum Start {
@@ -27,6 +29,7 @@ public final class ReadOptions {
 
     private Start start = Start.INDEX;
     private boolean isFresh;
+    private boolean isAll;
     private long from;
     private long count;
     private long blockMs;
@@ -36,12 +39,17 @@ public final class ReadOptions {
         count = NOT_GIVEN;
         blockMs = NOT_GIVEN;
         isFresh = false;
+        isAll = false;
         String refusal = parseStart(request);
         int word = 2;
         while (refusal == null && word < request.argumentCount()) {
             if (isFresh(request, word)) {
                 refusal = isFresh ? "ERR FRESH is given twice" : null;
                 isFresh = true;
+                word++;
+            } else if (isAll(request, word)) {
+                refusal = isAll ? "ERR ALL is given twice" : null;
+                isAll = true;
                 word++;
             } else {
                 refusal = parseOption(request, word);
@@ -53,6 +61,10 @@ public final class ReadOptions {
 
     public static boolean isFresh(final Request request, final int word) {
         return request.argumentEqualsIgnoreCase(word, FRESH);
+    }
+
+    public static boolean isAll(final Request request, final int word) {
+        return request.argumentEqualsIgnoreCase(word, ALL);
     }
 
     private @Nullable String parseStart(final Request request) {
@@ -131,6 +143,11 @@ public final class ReadOptions {
         return isFresh;
     }
 
+    /** Whether the messages of streams are wanted too. */
+    public boolean isAll() {
+        return isAll;
+    }
+
     /** How many entries are wanted at most, from 1. */
     public long count() {
         return count == NOT_GIVEN ? DEFAULT_COUNT : count;
@@ -143,6 +160,11 @@ public final class ReadOptions {
 
     /** Until when a request blocks that came at {@code arrivedNs}; {@link Long#MAX_VALUE}: for ever. */
     public long blocksUntilNs(final long arrivedNs) {
+        return blocksUntilNs(arrivedNs, blockMs);
+    }
+
+    /** The same for any timeout, where 0 means for ever. */
+    public static long blocksUntilNs(final long arrivedNs, final long blockMs) {
         final long mostMs = TimeUnit.NANOSECONDS.toMillis(Long.MAX_VALUE - Math.max(0, arrivedNs)) - 1;
         return blockMs == 0 || blockMs > mostMs ? Long.MAX_VALUE : arrivedNs + TimeUnit.MILLISECONDS.toNanos(blockMs);
     }

@@ -49,7 +49,7 @@ public final class Replies {
         simpleString(PONG);
     }
 
-    private void simpleString(final byte[] text) {
+    public void simpleString(final byte[] text) {
         final var buffer = output.claim(ReplyWriter.simpleStringLength(text));
         output.commit(ReplyWriter.simpleString(buffer, output.claimedOffset(), text));
     }

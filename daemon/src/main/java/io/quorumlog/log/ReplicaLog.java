@@ -325,7 +325,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /** A committed lower bound on the live messages; {@link Long#MAX_VALUE} if the last checkpoint covers them anyway. */
-    public long oldestMessageIndex() {
+    private long oldestMessageIndex() {
         final long needed = state.neededFrom().value();
         return needed < state.checkpoint().value() ? needed : Long.MAX_VALUE;
     }
@@ -355,6 +355,11 @@ public final class ReplicaLog implements RaftLog {
     /** Index of the newest committed entry that trimmed the log, or 0 if unknown. */
     public long trimIndex() {
         return state.trimmedBefore().index();
+    }
+
+    /** The index below which entries are trimmed, and not needed by the table or its streams. */
+    public long releasedBefore() {
+        return state.releasedBefore();
     }
 
     /** Whether trimmed entries must be retained until the table has a newer checkpoint. */

@@ -20,6 +20,7 @@ import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.OpenedLog;
+import io.quorumlog.table.TableLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -71,6 +72,7 @@ final class NodeAssembly {
                         events,
                         flushThread,
                         opened.disk(),
+                        TableLimits.DEFAULT.withTableBytes(config.tableBytes()),
                         onDiskFull,
                         onRemoved,
                         new PeersFile(config.dataDir()),

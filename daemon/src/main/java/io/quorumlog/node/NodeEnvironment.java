@@ -17,6 +17,7 @@ import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.store.directory.FlushThread;
+import io.quorumlog.table.TableLimits;
 import java.util.function.IntConsumer;
 import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.SystemEpochMicroClock;
@@ -29,6 +30,7 @@ record NodeEnvironment(
         EventLoop events,
         FlushThread flushThread,
         DiskSpace diskSpace,
+        TableLimits tableLimits,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,

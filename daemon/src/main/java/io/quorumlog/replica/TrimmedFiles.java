@@ -70,7 +70,7 @@ final class TrimmedFiles {
         final int near = raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace ? nearMember(raft, nowNs) : 0;
         final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
         log.dropTrimmed(needed);
-        final long deletableBefore = Math.min(log.firstIndex(), log.oldestMessageIndex());
+        final long deletableBefore = log.releasedBefore();
         // If not, they are there only for a moment, until a start would know what is trimmed.
         final boolean isKept = log.hasFileToDelete() && needed < deletableBefore;
         if (!keptFor.equals(READER)) {

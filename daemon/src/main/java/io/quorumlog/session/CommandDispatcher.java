@@ -18,9 +18,18 @@ import io.quorumlog.command.compat.SentinelCommands;
 import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.command.log.AppendCommands;
 import io.quorumlog.command.log.ReadCommand;
+import io.quorumlog.command.stream.AddCommand;
+import io.quorumlog.command.stream.DeleteCommands;
+import io.quorumlog.command.stream.EditCommands;
+import io.quorumlog.command.stream.ExpiryCommands;
+import io.quorumlog.command.stream.InfoCommand;
+import io.quorumlog.command.stream.KeyCommands;
+import io.quorumlog.command.stream.RangeCommands;
+import io.quorumlog.command.stream.StreamWatch;
 import io.quorumlog.command.writer.AppendOnceCommands;
 import io.quorumlog.command.writer.TransactionCommands;
 import io.quorumlog.command.writer.WriterCommands;
+import java.util.concurrent.TimeUnit;
 
 /** Applies the checks that all commands share, and calls the handler. */
 final class CommandDispatcher {
@@ -98,6 +107,26 @@ final class CommandDispatcher {
             case WRITERS -> WriterCommands.list(request, context);
             case READ -> ReadCommand.read(request, context);
             case TAIL -> ReadCommand.tail(request, context);
+            case XADD -> AddCommand.xadd(request, context);
+            case XRANGE -> RangeCommands.xrange(request, false, context);
+            case XREVRANGE -> RangeCommands.xrange(request, true, context);
+            case XREAD -> StreamWatch.xread(request, context);
+            case XLEN -> RangeCommands.xlen(request, context);
+            case XTRIM -> EditCommands.xtrim(request, context);
+            case XSETID -> EditCommands.xsetid(request, context);
+            case XDEL -> DeleteCommands.xdel(request, context);
+            case XINFO -> InfoCommand.xinfo(request, context);
+            case DEL, UNLINK -> DeleteCommands.del(request, context);
+            case FLUSHDB, FLUSHALL -> KeyCommands.flush(request, context);
+            case EXISTS -> KeyCommands.exists(request, context);
+            case TYPE -> KeyCommands.type(request, context);
+            case SCAN -> KeyCommands.scan(request, context);
+            case DBSIZE -> KeyCommands.dbsize(request, context);
+            case EXPIRE -> ExpiryCommands.expire(request, TimeUnit.SECONDS, context);
+            case PEXPIRE -> ExpiryCommands.expire(request, TimeUnit.MILLISECONDS, context);
+            case TTL -> ExpiryCommands.ttl(request, TimeUnit.SECONDS, context);
+            case PTTL -> ExpiryCommands.ttl(request, TimeUnit.MILLISECONDS, context);
+            case PERSIST -> ExpiryCommands.persist(request, context);
             case STATUS -> StatusCommands.status(request, context);
             case INFO -> StatusCommands.info(request, context);
             case LEADER -> StatusCommands.leader(context);

@@ -31,6 +31,7 @@ public final class StreamJanitor {
     private long term;
     private long notBeforeNs = Long.MIN_VALUE;
     private long versionAtStart;
+    private long startIndex;
     private long oldestInPass;
     private long oldest;
 
@@ -74,12 +75,15 @@ public final class StreamJanitor {
             lastKey.putByte(0, StreamRow.TYPE);
             lastKeyLength = 1;
             versionAtStart = rows.version();
-            oldestInPass = log.lastIndex() + 1;
+            startIndex = log.lastIndex() + 1;
+            oldestInPass = startIndex;
             writer.nextExpiryMs = Long.MAX_VALUE;
         }
         if (lastKeyLength > 0 && !visitSlice()) {
             lastKeyLength = 0;
             oldest = oldestInPass;
+            // Without an older message, the result is only the pass's own start, which a later pass improves.
+            versionAtStart = oldest == startIndex ? -1 : versionAtStart;
             notBeforeNs = nowNs + PAUSE_NS;
         }
     }

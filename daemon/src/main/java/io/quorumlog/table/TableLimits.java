@@ -1,7 +1,8 @@
 package io.quorumlog.table;
 
 /**
- * Bounds on the table's rows and on its work per event-loop iteration. Only tests use other values than {@link #DEFAULT}.
+ * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes}, only tests use other
+ * values than {@link #DEFAULT}.
  *
  * @param checkpointSliceBytes rows that a checkpoint appends per iteration
  * @param loadSliceBytes records that a load reads per iteration
@@ -14,7 +15,7 @@ package io.quorumlog.table;
  */
 public record TableLimits(
         int checkpointSliceBytes, int loadSliceBytes, int searchReads, int unnamedWriters, int namedWriters, long tableBytes, int fanOut, int streamSeeks) {
-    public static final long DEFAULT_TABLE_BYTES = 32 << 20;
+    private static final long DEFAULT_TABLE_BYTES = 32 << 20;
 
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 
@@ -22,6 +23,10 @@ public record TableLimits(
     public TableLimits(
             final int checkpointSliceBytes, final int loadSliceBytes, final int searchReads, final int unnamedWriters, final int namedWriters) {
         this(checkpointSliceBytes, loadSliceBytes, searchReads, unnamedWriters, namedWriters, DEFAULT_TABLE_BYTES, 16, 32);
+    }
+
+    public TableLimits withTableBytes(final long newTableBytes) {
+        return withStreams(newTableBytes, fanOut, streamSeeks);
     }
 
     public TableLimits withStreams(final long newTableBytes, final int newFanOut, final int newStreamSeeks) {

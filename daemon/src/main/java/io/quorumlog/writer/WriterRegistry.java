@@ -3,6 +3,7 @@ package io.quorumlog.writer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -10,6 +11,7 @@ import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableLimits;
 import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,9 @@ public final class WriterRegistry {
     public static final int MAX_NAME_LENGTH = 64;
     /** IDs are below this. */
     public static final long ID_LIMIT = 1L << (Integer.SIZE + WriterRow.EPOCH_BITS);
+
+    /** The length of {@link #endAll}'s result. */
+    public static final int END_ALL_LENGTH = TableEntry.EFFECTS_OFFSET + 2 * (TableEntry.EFFECT_HEADER_LENGTH + 1);
 
     private static final int MAX_ROW_BYTES = WriterRow.KEY_LENGTH + WriterRow.NAME + MAX_NAME_LENGTH;
     /** Upper bound on the changes of one operation: two rows. */
@@ -45,6 +50,20 @@ public final class WriterRegistry {
         rows = table.rows();
         limits = table.limits();
         random = new SplittableRandom(seed);
+    }
+
+    /** The payload of a table entry that removes all writers, for a log without a running leader. */
+    public static DirectBuffer endAll(final long lastClientIndex) {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[END_ALL_LENGTH]);
+        payload.putLong(0, lastClientIndex, LITTLE_ENDIAN);
+        int at = TableEntry.EFFECTS_OFFSET;
+        for (final byte type : new byte[] {WriterRow.TYPE, WriterRow.NAME_TYPE}) {
+            payload.putByte(at, TableEntry.CLEAR);
+            payload.putShort(at + TableEntry.KEY_LENGTH_OFFSET, (short) 1, LITTLE_ENDIAN);
+            payload.putByte(at + TableEntry.EFFECT_HEADER_LENGTH, type);
+            at += TableEntry.EFFECT_HEADER_LENGTH + 1;
+        }
+        return payload;
     }
 
     /** The writer with this ID, or the one that has taken over its name; null if there is neither. */

@@ -20,6 +20,7 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
 import java.util.ArrayList;
@@ -434,6 +435,21 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     @Override
     public Writers writers() {
         throw new UnsupportedOperationException("writers are tested with a real replica");
+    }
+
+    @Override
+    public Streams streams() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean passInternal(final EntryCursor cursor) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public LogRecord nextEntry(final EntryCursor cursor, final boolean isVerified) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -21,6 +21,7 @@ final class ReplicaClient implements ReplyOutput {
     private int inputStart;
     private int inputEnd;
     private int outputEnd;
+    private long unreadLimit = Long.MAX_VALUE;
 
     ReplicaClient(final Replica replica, final Runnable iteration) {
         this.iteration = iteration;
@@ -66,6 +67,12 @@ final class ReplicaClient implements ReplyOutput {
         return replies.replace("\r\n", " ").stripTrailing();
     }
 
+    /** Lets long replies continue until this many bytes have arrived since the last {@link #replies}. */
+    void acceptUpTo(final long bytes) {
+        unreadLimit = bytes;
+        session.onProgress();
+    }
+
     void offer() {
         for (int consumed = 1; consumed > 0 && inputStart < inputEnd; inputStart += consumed) {
             consumed = session.onInput(input, inputStart, inputEnd);
@@ -94,7 +101,7 @@ final class ReplicaClient implements ReplyOutput {
 
     @Override
     public int room() {
-        return MAX_CLAIM_BYTES;
+        return outputEnd >= unreadLimit ? 0 : (int) Math.min(MAX_CLAIM_BYTES, Math.max(LEAST_ROOM_BYTES, unreadLimit - outputEnd));
     }
 
     @Override
@@ -104,7 +111,9 @@ final class ReplicaClient implements ReplyOutput {
 
     @Override
     public void cutOff(final boolean isUrgent) {
-        throw new AssertionError("a client that reads everything was cut off");
+        if (isUrgent || unreadLimit == Long.MAX_VALUE) {
+            throw new AssertionError("a client was cut off");
+        }
     }
 
     @Override

@@ -34,8 +34,8 @@ final class ScriptedCluster {
     private static final long HEARTBEAT_NS = 50 * MS;
     private static final int MAX_ENTRY_BYTES = 4096;
     private static final int MAX_ITERATIONS = 20_000;
-    /** A checkpoint appends one row per iteration. */
-    private static final TableLimits LIMITS = new TableLimits(1, 4096, 16, 100, 100);
+    /** A checkpoint appends one row per iteration, and streams' indexes grow high. */
+    private static final TableLimits LIMITS = new TableLimits(1, 4096, 16, 100, 100).withStreams(1 << 20, 3, 4);
 
     private record Frame(Member from, byte[] bytes) {}
 
@@ -148,6 +148,9 @@ final class ScriptedCluster {
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
         boolean isPaused;
 
+        /** Runs after each frame that the member has received. */
+        Runnable afterFrame = () -> {};
+
         final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
@@ -207,6 +210,7 @@ final class ScriptedCluster {
                     final UnsafeBuffer buffer = new UnsafeBuffer(frame.bytes());
                     final int length = reader.frameLength(buffer, 0, buffer.capacity());
                     replica.onPeerMessage(frame.from().id, reader.message(buffer, 0, length));
+                    afterFrame.run();
                 }
             }
             client.offer();

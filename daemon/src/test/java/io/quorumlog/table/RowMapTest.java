@@ -40,6 +40,24 @@ class RowMapTest {
         });
     }
 
+    @Test
+    void clearDeletesExactlyTheRowsOfOneType() {
+        Seeds.run(12, random -> {
+            rows.clear();
+            model.clear();
+            while (model.size() < ROWS) {
+                change(random, 10, false);
+            }
+            while (!model.isEmpty()) {
+                final String type = random.nextInt(7) == 0 ? "s" : text(random, 1);
+                apply(TableEntry.CLEAR, type, "");
+                model.keySet().removeIf(key -> key.startsWith(type));
+                assertSameRows();
+                change(random, 10, true);
+            }
+        });
+    }
+
     private void change(final SplittableRandom random, final int largePercent, final boolean deletes) {
         // Half of the keys share a prefix that is longer than the one in the page directory.
         final String any = (random.nextBoolean() ? "same prefix" : "") + text(random, 1 + random.nextInt(6));

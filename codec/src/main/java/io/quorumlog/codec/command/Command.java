@@ -3,6 +3,7 @@ package io.quorumlog.codec.command;
 import static io.quorumlog.codec.command.CommandFlag.ADMIN_WITH_ARGUMENT;
 import static io.quorumlog.codec.command.CommandFlag.ALLOWED_IN_MULTI;
 import static io.quorumlog.codec.command.CommandFlag.ALLOWED_WHEN_SUBSCRIBED;
+import static io.quorumlog.codec.command.CommandFlag.AS_IN_REDIS;
 import static io.quorumlog.codec.command.CommandFlag.ECHOES_TEXT;
 import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
 import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
@@ -67,19 +68,31 @@ public enum Command {
             .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI)
             .help("", "appends the whole batch or nothing, and returns the indexes")),
     DISCARD(arguments(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the batch")),
-    READ(arguments(1, 6)
+    READ(arguments(1, 7)
             .first("from")
             .flags(IN_CLI)
             .help(
-                    "from [COUNT n] [BLOCK ms] [FRESH]",
+                    "from [COUNT n] [BLOCK ms] [FRESH] [ALL]",
                     "reads committed entries from an index, @ms or $; BLOCK waits for one (0: forever)")),
-    TAIL(arguments(1, 2)
+    TAIL(arguments(1, 3)
             .first("from")
             .flags(IN_CLI)
-            .help("from [FRESH]", "streams entries from an index, @ms or $ as they commit, until the next request")),
+            .help("from [FRESH] [ALL]", "streams entries from an index, @ms or $ as they commit, until the next request")),
     LAST(arguments(0, 1)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("[FRESH]", "returns the index of the last committed client entry (0: none); with FRESH on any node")),
+    XADD(arguments(4, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
+    XRANGE(arguments(3, ANY).flags(AS_IN_REDIS).help("key start end [COUNT n]", "reads a stream's messages between two IDs; - and + are its ends")),
+    XREVRANGE(arguments(3, ANY).flags(AS_IN_REDIS).help("key end start [COUNT n]", "the same, newest first")),
+    XREAD(arguments(3, ANY).flags(AS_IN_REDIS).help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
+    XLEN(arguments(1, 1).flags(AS_IN_REDIS).help("key", "returns the number of a stream's messages")),
+    XTRIM(arguments(3, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
+    XDEL(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key id ...", "removes messages from a stream")),
+    XSETID(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key id", "sets a stream's last ID")),
+    XINFO(arguments(1, ANY).flags(AS_IN_REDIS).help("STREAM key [FULL]", "describes a stream")),
+    DEL(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key ...", "deletes streams")),
+    SCAN(arguments(1, ANY).flags(AS_IN_REDIS).help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
+    EXPIRE(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key seconds", "deletes a stream after this time")),
     PING(arguments(0, 1)
             .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
             .help("[text]", "returns PONG, or the text")),
@@ -137,6 +150,16 @@ public enum Command {
     HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
     WATCH(arguments(1, ANY)),
     UNWATCH(arguments(0, 0)),
+    UNLINK(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
+    EXISTS(arguments(1, ANY).flags(AS_IN_REDIS)),
+    TYPE(arguments(1, 1).flags(AS_IN_REDIS)),
+    DBSIZE(arguments(0, 0).flags(AS_IN_REDIS)),
+    PEXPIRE(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
+    TTL(arguments(1, 1).flags(AS_IN_REDIS)),
+    PTTL(arguments(1, 1).flags(AS_IN_REDIS)),
+    PERSIST(arguments(1, 1).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
+    FLUSHDB(arguments(0, ANY).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS)),
+    FLUSHALL(arguments(0, ANY).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS)),
     SENTINEL(arguments(1, ANY)),
     ROLE(arguments(0, 0).flags(IDENTIFIES_LIBRARY)),
     SUBSCRIBE(arguments(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),

@@ -16,6 +16,8 @@ public enum CommandFlag {
     ALLOWED_WHEN_SUBSCRIBED,
     /** Redis libraries send it when they connect, and quorumlog's own clients do not. */
     IDENTIFIES_LIBRARY,
+    /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
+    AS_IN_REDIS,
     /** The CLI completes and suggests it. */
     IN_CLI
 }

@@ -65,7 +65,8 @@ final class TableEntryTest {
         "1, 1, 1000, false",
         "1, 0, 5, false",
         "0, 1, 1, false",
-        "4, 1, 1, false",
+        "4, 1, 0, true",
+        "5, 1, 1, false",
         "255, 1, 1, false",
         "1, 2, 65535, false"
     })

@@ -1,15 +1,15 @@
 package io.quorumlog.command.compat;
 
 /**
- * The patterns of PSUBSCRIBE, as Redis has them: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a-z]}, and {@code \}
+ * The patterns of PSUBSCRIBE and SCAN, as Redis has them: {@code *}, {@code ?}, {@code [a-z]}, {@code [^a-z]}, and {@code \}
  * before a character that stands for itself. The time to match grows at most with the product of the two lengths.
  */
-final class GlobPattern {
+public final class GlobPattern {
     private static final int NO_MATCH = -1;
 
     private GlobPattern() {}
 
-    static boolean matches(final byte[] pattern, final byte[] text) {
+    public static boolean matches(final byte[] pattern, final byte[] text) {
         int p = 0;
         int t = 0;
         int star = NO_MATCH; // the last one met

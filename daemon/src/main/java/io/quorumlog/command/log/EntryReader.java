@@ -3,10 +3,13 @@ package io.quorumlog.command.log;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.stream.IdText;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
 
@@ -27,6 +30,7 @@ final class EntryReader {
     static final long MAX_READ_REPLY_BYTES = MAX_READ_PAYLOAD_BYTES + 256 * 1024;
 
     private static final int ENTRY_VALUES = 4;
+    private static final int MESSAGE_VALUES = 6;
     private static final int CR_LF_LENGTH = 2;
     private static final int MAX_FRAME_LENGTH = ReplyWriter.headerLength(ENTRY_VALUES)
             + 3 * ReplyWriter.integerLength(Long.MAX_VALUE)
@@ -40,7 +44,9 @@ final class EntryReader {
 
     private final EntryCursor cursor = new EntryCursor(1);
     private long openIndex = NO_ENTRY; // index of the entry that is written in part
-    private int openDone; // bytes of its payload that are written
+    private int openDone; // bytes of its payload or fields that are written
+    private boolean includesMessages;
+    private boolean isPassing;
 
     /** @param view to look at entries by; shared by all sessions, valid during a call */
     EntryReader(final ReplicatedLog log, final ReplyOutput output, final Replies replies, final LogRecord view) {
@@ -48,6 +54,39 @@ final class EntryReader {
         this.output = output;
         this.replies = replies;
         this.view = view;
+    }
+
+    void includeMessages(final boolean yes) {
+        includesMessages = yes;
+        isPassing = false;
+    }
+
+    boolean includesMessages() {
+        return includesMessages;
+    }
+
+    /** Whether the last search has paused among internal entries, and must continue in the next iteration. */
+    boolean isPassing() {
+        return isPassing;
+    }
+
+    /** Views the next client entry or message, if there is one within a bounded distance. */
+    private boolean nextOfAll(final boolean isVerified) {
+        isPassing = !log.passInternal(cursor);
+        if (isPassing || cursor.index() > log.commitIndex()) {
+            return false;
+        }
+        final LogRecord entry = log.nextEntry(cursor, isVerified);
+        view.wrap(entry.buffer(), 0, entry.length());
+        return true;
+    }
+
+    private boolean skip() {
+        return includesMessages ? nextOfAll(false) : log.skipEntry(cursor, view);
+    }
+
+    private boolean read() {
+        return includesMessages ? nextOfAll(true) : log.readEntry(cursor, view);
     }
 
     /** Moves before the entry at {@code index}, from 1. */
@@ -75,14 +114,14 @@ final class EntryReader {
      * no client entry.
      */
     int count(final long most) {
-        if (cursor.index() > log.commitIndex() || !log.skipEntry(cursor, view)) {
+        if (cursor.index() > log.commitIndex() || !skip()) {
             return 0;
         }
         final long firstIndex = view.index();
         long payloadBytes = payloadLength();
         long replyBytes = entryLength();
         int count = 1;
-        while (count < most && log.skipEntry(cursor, view)) {
+        while (count < most && skip()) {
             payloadBytes += payloadLength();
             replyBytes += entryLength();
             if (payloadBytes > MAX_READ_PAYLOAD_BYTES || replyBytes > MAX_READ_REPLY_BYTES) {
@@ -91,6 +130,7 @@ final class EntryReader {
             count++;
         }
         cursor.seek(firstIndex);
+        isPassing = false;
         return count;
     }
 
@@ -101,8 +141,12 @@ final class EntryReader {
      */
     boolean writeEntry() {
         final int room = output.room();
-        if (room == 0 || cursor.index() > log.commitIndex() || !log.readEntry(cursor, view)) {
+        if (room == 0 || cursor.index() > log.commitIndex() || !read()) {
             return false;
+        }
+        if (view.kind() == RecordKind.MESSAGE) {
+            beginMessage();
+            return true;
         }
         final int payloadLength = view.payloadLength();
         final boolean whole = MAX_FRAME_LENGTH + payloadLength + CR_LF_LENGTH <= room;
@@ -127,13 +171,24 @@ final class EntryReader {
         return true;
     }
 
+    /** Writes {@code [index, term, timestamp, fields, stream, ID]}, as far as there is room. */
+    private void beginMessage() {
+        replies.arrayHeader(MESSAGE_VALUES);
+        replies.integer(view.index());
+        replies.integer(view.term());
+        replies.integer(view.timestampMs());
+        openIndex = view.index();
+        openDone = 0;
+        writePieces(false);
+    }
+
     /** Continues a partly written entry, as far as there is room. */
     void finishEntry() {
         if (output.room() == 0) {
             return;
         }
         cursor.seek(openIndex);
-        final boolean found = log.rereadEntry(cursor, view);
+        final boolean found = includesMessages ? nextOfAll(false) : log.rereadEntry(cursor, view);
         Invariant.check(
                 found && view.index() == openIndex,
                 "a committed entry is gone (wanted, found)",
@@ -144,19 +199,27 @@ final class EntryReader {
 
     /** @param reread whether the entry was checked in an earlier call */
     private void writePieces(final boolean reread) {
-        final int length = view.payloadLength();
+        final boolean isMessage = view.kind() == RecordKind.MESSAGE;
+        final int start = isMessage ? MessageEntry.fieldsOffset(view) : LogRecord.HEADER_LENGTH;
+        final int length = view.length() - start;
         for (int room = output.room(); openDone < length && room > 0; room = output.room()) {
             if (reread && length - openDone <= room) {
                 checkAgain();
             }
             final int piece = Math.min(length - openDone, room);
-            replies.bytes(view.buffer(), LogRecord.HEADER_LENGTH + openDone, piece);
+            replies.bytes(view.buffer(), start + openDone, piece);
             openDone += piece;
         }
-        if (openDone == length) {
-            replies.crLf();
-            openIndex = NO_ENTRY;
+        if (openDone < length) {
+            return;
         }
+        if (isMessage) {
+            replies.bulk(view.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(view));
+            IdText.write(output, MessageEntry.ms(view), MessageEntry.sequence(view));
+        } else {
+            replies.crLf();
+        }
+        openIndex = NO_ENTRY;
     }
 
     /**
@@ -166,7 +229,7 @@ final class EntryReader {
      */
     private void checkAgain() {
         cursor.seek(openIndex);
-        log.readEntry(cursor, view);
+        read();
     }
 
     /** From the header's own field: the view may cover no more than the header. */

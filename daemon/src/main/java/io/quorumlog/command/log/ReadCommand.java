@@ -31,6 +31,7 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     private static final long NO_TIME = -1;
+    private static final int MAX_WORDS_WITHOUT_ALL = 7;
 
     private final CommandContext context;
     private final ReplicatedLog log;
@@ -58,13 +59,20 @@ public final class ReadCommand implements ActiveCommand {
     }
 
     public static Outcome read(final Request request, final CommandContext context) {
-        return start(request, false, context);
+        boolean hasRoom = request.argumentCount() <= MAX_WORDS_WITHOUT_ALL;
+        for (int word = 2; !hasRoom && word < request.argumentCount(); word++) {
+            hasRoom = ReadOptions.isAll(request, word);
+        }
+        return hasRoom ? start(request, false, context) : context.fail(Errors.wrongNumberOfArguments(Command.READ));
     }
 
     public static Outcome tail(final Request request, final CommandContext context) {
-        return request.argumentCount() > 2 && !ReadOptions.isFresh(request, 2)
-                ? context.fail(Errors.wrongNumberOfArguments(Command.TAIL))
-                : start(request, true, context);
+        for (int word = 2; word < request.argumentCount(); word++) {
+            if (!ReadOptions.isFresh(request, word) && !ReadOptions.isAll(request, word)) {
+                return context.fail(Errors.wrongNumberOfArguments(Command.TAIL));
+            }
+        }
+        return start(request, true, context);
     }
 
     private static Outcome start(final Request request, final boolean isTail, final CommandContext context) {
@@ -139,7 +147,7 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public long deadlineNs() {
-        return untilNs;
+        return reader.isPassing() && !awaitsRoom ? log.nowNs() + 1 : untilNs;
     }
 
     // READ.
@@ -150,17 +158,19 @@ public final class ReadCommand implements ActiveCommand {
         if (endTrimmed() || beginReply()) {
             return;
         }
-        if (!options.blocks() || !context.mayBlock()) {
+        if ((!options.blocks() || !context.mayBlock()) && !reader.isPassing()) {
             replies.arrayHeader(0);
             return;
         }
         state = State.BLOCKED;
-        untilNs = options.blocksUntilNs(arrivedNs);
+        untilNs = options.blocks() ? options.blocksUntilNs(arrivedNs) : arrivedNs;
         endBlocked();
     }
 
     private void seek(final ReadOptions options) {
         final ReadOptions.Start start = options.start();
+        reader.includeMessages(options.isAll());
+        awaitsRoom = false;
         isFromFirst = start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0);
         fromMs = start == ReadOptions.Start.TIME ? options.from() : NO_TIME;
         reader.seek(start == ReadOptions.Start.END ? log.commitIndex() + 1 : Math.max(1, options.from()));
@@ -185,7 +195,8 @@ public final class ReadCommand implements ActiveCommand {
         if (reader.nextIndex() >= first) {
             return false;
         }
-        if (isFromFirst || log.lastClientIndexAtMost(first - 1) < reader.nextIndex()) {
+        // Nothing records whether the trimmed entries included messages.
+        if (isFromFirst || (!reader.includesMessages() && log.lastClientIndexAtMost(first - 1) < reader.nextIndex())) {
             reader.seek(first);
             return false;
         }
@@ -215,7 +226,7 @@ public final class ReadCommand implements ActiveCommand {
 
     /** Ends a blocked READ with an empty reply, if its time is up or the client's input has ended. */
     private void endBlocked() {
-        if (!context.mayBlock() || log.nowNs() >= untilNs) {
+        if ((!context.mayBlock() || log.nowNs() >= untilNs) && !reader.isPassing()) {
             untilNs = Long.MAX_VALUE;
             state = State.OVER;
             replies.arrayHeader(0);

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
  * A reply that the leader has derived from its table, which includes uncommitted entries. It is sent once those are
  * committed. It waits for all earlier replies, so a connection holds at most one.
  */
-final class DeferredReply {
+public final class DeferredReply {
     private DeferredReply() {}
 
     /** Sends a reply to a request that changed nothing, after a majority has also confirmed that no newer leader exists. */
-    static Outcome read(final Consumer<Replies> reply, final CommandContext context) {
+    public static Outcome read(final Consumer<Replies> reply, final CommandContext context) {
         return read(reply, 0, 0, context);
     }
 

@@ -26,6 +26,7 @@ import java.util.List;
  * @param heartbeatMs the leader's heartbeat interval
  * @param electionTimeoutMs the minimum election timeout; at least twice {@code heartbeatMs}
  * @param maxEntryBytes the maximum payload size
+ * @param tableBytes the size of the replicated table at which streams may not grow
  * @param retained the retention limits
  * @param warnings warnings about values that are valid but probably unintended
  * @param maxLevel the highest feature level that this member agrees to
@@ -50,6 +51,7 @@ public record NodeConfig(
         int heartbeatMs,
         int electionTimeoutMs,
         int maxEntryBytes,
+        long tableBytes,
         ReplicaConfig.Retained retained,
         List<String> warnings,
         int maxLevel,
@@ -79,6 +81,8 @@ public record NodeConfig(
     static final long MIN_RETAIN_BYTES = 128L << 20;
 
     static final long MIN_RETAIN_MS = 60_000;
+
+    static final int MIN_TABLE_BYTES = 1 << 20;
 
     /** The membership that applies while the log is empty. */
     public Membership membership() {

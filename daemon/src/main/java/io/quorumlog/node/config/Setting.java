@@ -49,6 +49,11 @@ public enum Setting {
             "minimum election timeout; each timeout is random, between 1 and 2 times this value; at least twice"
                     + " heartbeat-ms, at most 600000"),
     MAX_ENTRY_BYTES("BYTES", "1048576", "maximum payload size, 1 to 16777216"),
+    TABLE_BYTES(
+            "BYTES",
+            null,
+            "memory for the state of streams, which limits their number; 1MiB to half of the Java heap (default: a"
+                    + " quarter of the heap)"),
     RETAIN_BYTES(
             "BYTES",
             "0",

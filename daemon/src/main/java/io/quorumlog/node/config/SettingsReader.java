@@ -75,6 +75,7 @@ public final class SettingsReader {
                 heartbeatMs,
                 electionTimeoutMs,
                 number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),
+                tableBytes(),
                 new ReplicaConfig.Retained(
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
@@ -86,6 +87,21 @@ public final class SettingsReader {
                 clients(),
                 choice(Setting.IDLE, "backoff", "spin") == 1,
                 values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
+    }
+
+    /** The table's pages are on the heap, and about two thirds full. */
+    private long tableBytes() {
+        final long heapBytes = Runtime.getRuntime().maxMemory();
+        if (values.get(Setting.TABLE_BYTES) == null) {
+            return heapBytes / 4;
+        }
+        final int bytes = number(Setting.TABLE_BYTES, Units.SIZE, NodeConfig.MIN_TABLE_BYTES, Integer.MAX_VALUE);
+        if (bytes > heapBytes / 2) {
+            throw invalid(
+                    Setting.TABLE_BYTES,
+                    "exceeds half of the Java heap; lower it, or set JAVA_OPTS=-Xmx" + (3L * bytes >> 20) + "m");
+        }
+        return bytes;
     }
 
     private String required(final Setting setting) {

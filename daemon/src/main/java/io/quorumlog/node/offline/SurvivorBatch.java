@@ -7,6 +7,11 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.StreamRow;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.TableLimits;
+import io.quorumlog.writer.WriterRegistry;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The atomic batch that turns a log into that of a new cluster. */
@@ -14,12 +19,13 @@ final class SurvivorBatch {
     /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
     static final long TERM_JUMP = 1_000_000;
 
-    static final int MAX_BYTES = 4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + MembersEntry.MAX_LENGTH;
+    static final int MAX_BYTES = 4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
 
     private SurvivorBatch() {}
 
     /** Raises the term and appends the batch. A blank member stays blank. */
     static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
+        final boolean hasStreams = hasStreams(log);
         log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
         log.reserveBatch(MAX_BYTES);
         if (log.nextLevel() < Level.MEMBERSHIP) {
@@ -29,12 +35,26 @@ final class SurvivorBatch {
             // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
             appendNumber(log, RecordKind.TRIM, log.baseIndex() + 1, Long.BYTES, nowMs);
         }
-        if (log.checkpointStart() > 0) {
-            // An empty table ends all writers, whose acknowledged entries may be lost.
+        // All writers end, because their acknowledged entries may be lost. Streams stay.
+        if (hasStreams) {
+            final DirectBuffer effects = WriterRegistry.endAll(log.lastClientIndex());
+            log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, effects, 0, effects.capacity());
+        } else if (log.checkpointStart() > 0) {
             appendNumber(log, RecordKind.CHECKPOINT, log.lastIndex() + 1, Long.BYTES, nowMs);
         }
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
+    }
+
+    private static boolean hasStreams(final ReplicaLog log) {
+        if (log.nextLevel() < Level.STREAMS) {
+            return false;
+        }
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        while (table.isLoading()) {
+            table.onIteration();
+        }
+        return table.isReady() && table.rows().count(StreamRow.TYPE) > 0;
     }
 
     private static void appendNumber(

@@ -394,9 +394,9 @@ final class RecoveryTest {
 
     @Test
     void recordsOfAnUnknownKindAreRefusedAsANewerVersions() {
-        appendRaw(LogFixture.record((byte) 9, 1, 1, 0, new byte[1]));
+        appendRaw(LogFixture.record((byte) 31, 1, 1, 0, new byte[1]));
 
-        assertRefused(LogFixture.IDENTITY, "kind 9", "written by a newer version");
+        assertRefused(LogFixture.IDENTITY, "kind 31", "written by a newer version");
     }
 
     @Test

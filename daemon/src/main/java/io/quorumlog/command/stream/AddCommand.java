@@ -1,0 +1,174 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.writer.DeferredReply;
+import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.StreamWriter;
+import io.quorumlog.stream.Streams;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** XADD. It is pipelined, and allocates only for an error. An instance holds one connection's current arguments. */
+public final class AddCommand {
+    private static final String NOT_RISING =
+            "ERR The ID specified in XADD is equal or smaller than the target stream top item";
+
+    private enum Generated {
+        NOTHING,
+        SEQUENCE,
+        ALL
+    }
+
+    private final TrimOptions trim = new TrimOptions();
+    private final StreamId id = new StreamId();
+    private final StreamId expectedLast = new StreamId();
+    private Generated generated = Generated.ALL;
+    private boolean isConditional;
+    private boolean mayCreate;
+    private int firstField;
+
+    private AddCommand() {}
+
+    public static Outcome xadd(final Request request, final CommandContext context) {
+        final AddCommand command = context.state(AddCommand.class, unused -> new AddCommand());
+        final String error = command.parse(request);
+        if (error != null) {
+            return context.fail(error);
+        }
+        final Outcome refusal = StreamChecks.write(request, context);
+        return refusal != null ? refusal : command.run(request, context);
+    }
+
+    private @Nullable String parse(final Request request) {
+        trim.reset();
+        isConditional = false;
+        mayCreate = true;
+        int at = 2;
+        while (at < request.argumentCount() && !Arguments.is(request, at, '*')) {
+            final int taken = trim.parse(request, at);
+            if (trim.error() != null) {
+                return trim.error();
+            } else if (taken > 0) {
+                at += taken;
+            } else if (Keyword.NOMKSTREAM.isAt(request, at)) {
+                mayCreate = false;
+                at++;
+            } else if (Keyword.IFLAST.hasValueAt(request, at)) {
+                if (isConditional || !Arguments.id(request, at + 1, expectedLast)) {
+                    return isConditional ? Arguments.SYNTAX_ERROR : Arguments.INVALID_ID;
+                }
+                isConditional = true;
+                at += 2;
+            } else {
+                break;
+            }
+        }
+        if (at < request.argumentCount() && !parseId(request, at)) {
+            return Arguments.INVALID_ID;
+        }
+        firstField = at + 1;
+        final String error = trim.combinationError(false);
+        return error != null ? error : check(request);
+    }
+
+    private boolean parseId(final Request request, final int at) {
+        final DirectBuffer text = request.buffer();
+        final int offset = request.argumentOffset(at);
+        final int end = offset + request.argumentLength(at);
+        if (Arguments.is(request, at, '*')) {
+            generated = Generated.ALL;
+            return true;
+        }
+        if (end - offset > 2 && text.getByte(end - 2) == '-' && text.getByte(end - 1) == '*') {
+            generated = Generated.SEQUENCE;
+            return Arguments.unsigned(text, offset, end - 2, id);
+        }
+        generated = Generated.NOTHING;
+        return Arguments.id(request, at, id);
+    }
+
+    private @Nullable String check(final Request request) {
+        final int words = request.argumentCount() - firstField;
+        if (words < 2 || words % 2 != 0) {
+            return Errors.wrongNumberOfArguments(Command.XADD);
+        }
+        if (generated == Generated.NOTHING && id.isZero()) {
+            return "ERR The ID specified in XADD must be greater than 0-0";
+        }
+        return Arguments.nameError(request, 1);
+    }
+
+    private Outcome run(final Request request, final CommandContext context) {
+        final Streams streams = context.log().streams();
+        final StreamWriter writer = streams.writer();
+        if (trim.mustWait(streams)) {
+            return context.retryIn(1);
+        }
+        final boolean exists = StreamChecks.select(request, 1, streams);
+        final int length = writer.fieldsOffset() + fieldsLength(request);
+        if (length > writer.maxMessageBytes()) {
+            return context.fail("TOOBIG the message takes " + length + " bytes with its name and framing, but"
+                    + " max-entry-bytes allows " + writer.maxMessageBytes());
+        }
+        if (!exists && !mayCreate) {
+            return DeferredReply.read(Replies::nullBulk, context);
+        }
+        final String refusal = refusal(streams, exists);
+        if (refusal != null) {
+            return WriteReply.refuse(refusal, context);
+        }
+        if (!writer.reserveAdd(length)) {
+            return Outcome.AFTER_APPENDS_RESUME;
+        }
+        writeFields(request, writer.message(), writer.fieldsOffset());
+        final long index = writer.add(id, length);
+        writer.trim(trim.excess(streams));
+        writer.store();
+        return WriteReply.ID.queue(index, id.ms(), id.sequence(), context);
+    }
+
+    /** Completes {@link #id}, or returns why the selected stream can't take the message. */
+    private @Nullable String refusal(final Streams streams, final boolean exists) {
+        final StreamId last = streams.row().lastId();
+        if (isConditional && expectedLast.compare(last) != 0) {
+            return "CONFLICT last is " + last;
+        }
+        if (last.compare(StreamId.MAX, StreamId.MAX) == 0) {
+            return "ERR The stream has exhausted the last possible ID, unable to add more items";
+        }
+        if (generated == Generated.ALL && id.set(streams.nowMs(), 0).compare(last) <= 0) {
+            id.set(last).increment();
+        } else if (generated == Generated.SEQUENCE && id.ms() == last.ms()) {
+            id.set(last.ms(), last.sequence() + 1); // After an overflow it does not rise.
+        }
+        if (id.compare(last) <= 0) {
+            return NOT_RISING;
+        }
+        return streams.hasRoom(!exists)
+                ? null
+                : "OOM " + streams.count() + " streams have filled table-bytes=" + streams.maxTableBytes()
+                        + "; delete streams, or raise the setting on all members";
+    }
+
+    private int fieldsLength(final Request request) {
+        int length = ReplyWriter.headerLength(request.argumentCount() - firstField);
+        for (int i = firstField; i < request.argumentCount(); i++) {
+            length += ReplyWriter.bulkLength(request.argumentLength(i));
+        }
+        return length;
+    }
+
+    private void writeFields(final Request request, final MutableDirectBuffer message, final int offset) {
+        int at = offset + ReplyWriter.arrayHeader(message, offset, request.argumentCount() - firstField);
+        for (int i = firstField; i < request.argumentCount(); i++) {
+            at += ReplyWriter.bulk(message, at, request.buffer(), request.argumentOffset(i), request.argumentLength(i));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.StreamTree;
+import io.quorumlog.stream.Streams;
+
+/**
+ * XDEL, DEL and UNLINK. A batch must fit a peer frame, so a request with many arguments runs in parts, one per iteration.
+ * Only each part is atomic. An instance holds one connection's progress.
+ */
+public final class DeleteCommands {
+    private static final int IDS_PER_PART = 32;
+    private static final int KEYS_PER_PART = 128;
+
+    private final StreamId id = new StreamId();
+
+    /** The first argument of the next part; 0 before the first part. */
+    private int next;
+
+    private long deleted;
+    private long term;
+    private int changedParts;
+
+    private DeleteCommands() {}
+
+    public static Outcome xdel(final Request request, final CommandContext context) {
+        return of(context).run(request, true, context);
+    }
+
+    public static Outcome del(final Request request, final CommandContext context) {
+        return of(context).run(request, false, context);
+    }
+
+    private static DeleteCommands of(final CommandContext context) {
+        return context.state(DeleteCommands.class, unused -> new DeleteCommands());
+    }
+
+    private Outcome run(final Request request, final boolean isXdel, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (!context.isRetry() || next == 0) {
+            next = isXdel ? 2 : 1;
+            deleted = 0;
+            changedParts = 0;
+        }
+        Outcome outcome = deleted > 0 && (!log.isLeader() || log.term() != term)
+                ? context.fail(WriteReply.UNCERTAIN)
+                : StreamChecks.write(request, context);
+        if (outcome == null) {
+            term = log.term();
+            outcome = isXdel ? deleteMessages(request, context) : deleteStreams(request, context);
+        }
+        next = outcome == Outcome.TAKEN ? 0 : next;
+        return outcome;
+    }
+
+    private Outcome deleteMessages(final Request request, final CommandContext context) {
+        final Streams streams = context.log().streams();
+        if (!streams.reader().maySeek()) {
+            return context.retryIn(1);
+        }
+        if (!StreamChecks.select(request, 1, streams)) {
+            return endPart(request.argumentCount(), 0, request, context);
+        }
+        // Redis reports an invalid ID only if the stream exists.
+        for (int i = 2; next == 2 && i < request.argumentCount(); i++) {
+            if (!Arguments.id(request, i, id)) {
+                return WriteReply.refuse(Arguments.INVALID_ID, context);
+            }
+        }
+        final int end = Math.min(request.argumentCount(), next + IDS_PER_PART);
+        int count = 0;
+        for (int i = next; i < end; i++) {
+            Arguments.id(request, i, id);
+            final StreamTree tree = streams.tree();
+            final long rank = tree.rankFrom(id);
+            if (rank < tree.rankAfter(id)) {
+                if (count == 0 && !streams.writer().reserveRemove(end - i)) {
+                    return Outcome.AFTER_APPENDS_RESUME;
+                }
+                streams.writer().remove(rank, id);
+                count++;
+            }
+        }
+        if (count > 0) {
+            streams.writer().store();
+        }
+        return endPart(end, count, request, context);
+    }
+
+    private Outcome deleteStreams(final Request request, final CommandContext context) {
+        final Streams streams = context.log().streams();
+        final int end = Math.min(request.argumentCount(), next + KEYS_PER_PART);
+        int bytes = 0;
+        for (int i = next; i < end; i++) {
+            bytes += StreamChecks.select(request, i, streams) ? streams.writer().deleteBytes() : 0;
+        }
+        if (bytes > 0 && !streams.writer().reserve(bytes)) {
+            return Outcome.AFTER_APPENDS_RESUME;
+        }
+        int count = 0;
+        for (int i = next; i < end; i++) {
+            if (streams.find(request.buffer(), request.argumentOffset(i), request.argumentLength(i))) {
+                streams.writer().delete();
+                count++;
+            }
+        }
+        return endPart(end, count, request, context);
+    }
+
+    private Outcome endPart(final int end, final int count, final Request request, final CommandContext context) {
+        next = end;
+        deleted += count;
+        if (count > 0) {
+            changedParts++;
+            context.log().streams().writer().endBatch();
+        }
+        if (end < request.argumentCount()) {
+            return context.retryIn(1);
+        }
+        if (deleted == 0) {
+            return WriteReply.unchanged(context);
+        }
+        final WriteReply reply = changedParts == 1 && count > 0 ? WriteReply.INTEGER : WriteReply.INTEGER_OF_PARTS;
+        return reply.queue(context.log().lastIndex(), deleted, 0, context);
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Replies;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+
+/** A reply to a read, as a list of steps that no later change affects. It holds no messages, so it is small. */
+final class ReplyPlan {
+    /** An estimate of a step's heap, without its arrays. */
+    static final int STEP_BYTES = 160;
+
+    interface Step {
+        /** Writes at least a piece. The output has room. Returns whether the step is complete. */
+        boolean write(CommandContext context);
+    }
+
+    private final ArrayDeque<Step> steps = new ArrayDeque<>(4);
+    private int bytes;
+    private boolean hasMessages;
+
+    /** Adds a part of at most {@link ReplyOutput#LEAST_ROOM_BYTES}. */
+    ReplyPlan add(final Consumer<Replies> part) {
+        bytes += STEP_BYTES;
+        steps.add(context -> {
+            part.accept(context.replies());
+            return true;
+        });
+        return this;
+    }
+
+    ReplyPlan addBulk(final byte[] name) {
+        bytes += name.length;
+        return add(replies -> replies.bulk(name));
+    }
+
+    ReplyPlan addMessages(final MessageRange range) {
+        bytes += STEP_BYTES + range.snapshotBytes();
+        hasMessages = true;
+        steps.add(range);
+        return this;
+    }
+
+    ReplyPlan addAll(final ReplyPlan other) {
+        bytes += other.bytes;
+        hasMessages |= other.hasMessages;
+        steps.addAll(other.steps);
+        return this;
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    boolean hasMessages() {
+        return hasMessages;
+    }
+
+    /**
+     * Writes until the output is full or the iteration's disk reads are used up. If there is room, it always makes progress,
+     * so that other readers can't starve it. Returns whether the reply is complete.
+     */
+    boolean write(final CommandContext context) {
+        while (!steps.isEmpty() && context.output().room() > 0) {
+            final Step step = steps.getFirst();
+            if (step.write(context)) {
+                steps.removeFirst();
+            }
+            if (step instanceof MessageRange && !context.log().streams().reader().maySeek()) {
+                break;
+            }
+        }
+        return steps.isEmpty();
+    }
+}

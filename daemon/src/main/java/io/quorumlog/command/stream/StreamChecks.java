@@ -1,0 +1,54 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.Streams;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The checks that stream commands share. Each returns null if the command may continue. */
+final class StreamChecks {
+    /** How often a request checks whether the table has been loaded. */
+    static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private StreamChecks() {}
+
+    /** Checks that this node can decide a change now, and queue its reply. */
+    static @Nullable Outcome write(final Request request, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        if (!log.isLeader()) {
+            return context.redirect();
+        }
+        if (log.level() < Level.STREAMS) {
+            return log.knowsWhatIsCommitted() ? levelTooLow(request, context) : Outcome.AFTER_FIRST_COMMIT;
+        }
+        if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        return log.streams().isReady() ? null : context.retryIn(POLL_NS);
+    }
+
+    /** Checks that this node's table has all changes that were committed before the request. */
+    static @Nullable Outcome read(final Request request, final CommandContext context) {
+        if (!context.isFresh()) {
+            return context.awaitFresh();
+        }
+        if (context.log().level() < Level.STREAMS) {
+            return levelTooLow(request, context);
+        }
+        return context.log().streams().isReady() ? null : context.retryIn(POLL_NS);
+    }
+
+    private static Outcome levelTooLow(final Request request, final CommandContext context) {
+        return context.fail(LevelMessages.tooLow(context.log().status(), request.command().name(), Level.STREAMS));
+    }
+
+    /** Selects the stream that an argument names, and returns whether it exists. */
+    static boolean select(final Request request, final int argument, final Streams streams) {
+        return streams.select(request.buffer(), request.argumentOffset(argument), request.argumentLength(argument));
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorumlog.replica;
+
+import static io.quorumlog.replica.StreamModel.message;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.stream.StreamRow;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files are deleted up to the oldest live message, and no further. */
+class StreamRetentionTest {
+    private static final String FILLER = "APPEND " + "x".repeat(2000);
+
+    private final SingleMember member = new SingleMember(16 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
+
+    /** Returns the index of the message, which has files of its own before and after it. */
+    private long addBetweenFiles(final String request) {
+        fillFiles(member.client);
+        member.ask(request);
+        long index = member.log.lastIndex();
+        while (member.log.reader().next(new EntryCursor(index)).kind() != RecordKind.MESSAGE) {
+            index--;
+        }
+        fillFiles(member.client);
+        return index;
+    }
+
+    private static void fillFiles(final ReplicaClient client) {
+        for (int i = 0; i < 20; i++) {
+            client.ask(FILLER);
+        }
+    }
+
+    private void trimAll() {
+        member.number("TRIM " + (member.replica.commitIndex() + 1));
+        member.idle(8);
+    }
+
+    private void assertLogStartsShortlyBefore(final long index) {
+        final long base = member.log.baseIndex();
+        assertTrue(base < index && base > index - 15, base + ", " + index);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XTRIM a MAXLEN 4", "XDEL a 1", "XADD a MINID 2 6 f v"})
+    void deletionStopsAtTheOldestLiveMessage(final String removal) {
+        final long first = addBetweenFiles("XADD a 1 f v");
+        final long second = addBetweenFiles("XADD a 2 f v");
+        member.ask("XADD a 3 f v", "XADD a 4 f v", "XADD a 5 f v");
+        trimAll();
+
+        assertLogStartsShortlyBefore(first);
+        assertTrue(member.ask("STATUS").contains(" kept_for:streams "));
+        member.assertError("TRIMMED", "READ " + first);
+        member.assertError("TRIMMED", "READ " + first + " ALL");
+        member.restart();
+        assertEquals("*1 " + message("1-0", "v"), member.ask("XRANGE a - + COUNT 1"));
+
+        member.ask(removal);
+        member.idle(3);
+        assertLogStartsShortlyBefore(second);
+        member.restart();
+        assertEquals("*1 " + message("2-0", "v"), member.ask("XRANGE a 1 + COUNT 1"));
+    }
+
+    @Test
+    void emptyStreamKeepsItsLastIdButNoFile() {
+        member.ask("XADD a MAXLEN 0 7 f v");
+        for (int round = 0; round < 2; round++) {
+            fillFiles(member.client);
+            final long last = member.number(FILLER);
+            trimAll();
+            assertTrue(member.log.baseIndex() >= last, "round " + round);
+        }
+        member.restart();
+        member.assertError("ERR The ID specified in XADD is equal or smaller", "XADD a 7 f v");
+    }
+
+    @Test
+    void filesStayUnderAReplyThatHasStarted() {
+        final long first = addBetweenFiles("XADD a 1 f " + "x".repeat(3000));
+        final String whole = member.ask("XRANGE a - +");
+        final ReplicaClient reader = member.connect();
+        
+        reader.acceptUpTo(1);
+        reader.send("XRANGE a - +");
+        member.idle(1);
+        member.number("DEL a");
+        trimAll();
+        assertTrue(member.log.baseIndex() < first);
+
+        reader.acceptUpTo(Long.MAX_VALUE);
+        reader.await();
+        assertEquals(whole, reader.replies());
+        member.idle(1);
+        assertTrue(member.log.baseIndex() > first);
+    }
+
+    @Test
+    void cleanupAfterATrimLeavesLaterMessagesInAll() {
+        final long last = member.number(FILLER);
+        member.ask("XADD a 1 f v");
+        member.number("TRIM " + (last + 1));
+        member.idle(20);
+        assertTrue(member.ask("READ 0 ALL").endsWith(" $1 a $3 1-0"));
+    }
+
+    @Test
+    void deletionThatIsReplacedReleasesNothing() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final Member leader = cluster.leader(cluster.members);
+        leader.ask("XADD a 1 f v");
+        fillFiles(leader.client);
+        leader.ask("XADD b 1 f v", "TRIM " + (leader.replica.commitIndex() + 1));
+        cluster.run(900);
+        final long needed = leader.log.neededFrom();
+        cluster.cutOff(leader);
+        leader.client.send("DEL a");
+        cluster.await("an uncommitted release", () -> leader.log.neededFrom() > needed);
+        final Member successor = cluster.leader(cluster.except(leader));
+        cluster.connect(cluster.members);
+        leader.client.await();
+        assertTrue(leader.client.replies().startsWith("-"));
+        cluster.run(100);
+
+        assertEquals("+OK", successor.ask("TRANSFER " + leader.id));
+        cluster.run(3000);
+        for (final Member each : cluster.members) {
+            assertEquals("*1 " + message("1-0", "v"), each.ask("XRANGE a - +"));
+        }
+    }
+
+    @Test
+    void wipedMemberIsNotReadyWhileItsTableNamesMessagesThatItLacks() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final Member leader = cluster.leader(cluster.members);
+        leader.ask("XADD a 1 f old");
+        final long old = leader.log.lastIndex();
+        fillFiles(leader.client);
+        leader.ask("XADD b 1 f v", "TRIM " + (leader.replica.commitIndex() + 1));
+        cluster.run(2000);
+        // More than a frame, so that the member gets a whole checkpoint before the deletion.
+        IntStream.range(0, 10).forEach(i -> fillFiles(leader.client));
+        leader.ask("XADD a MAXLEN 1 2 f new");
+        final long deletion = leader.log.lastIndex();
+        cluster.await("the deletion of files", () -> leader.log.baseIndex() > old);
+
+        final Member follower = cluster.except(leader).get(0);
+        cluster.cutOff(follower);
+        final Member wiped = cluster.wipe(follower);
+        final boolean[] wasEarly = {false};
+        wiped.afterFrame = () -> {
+            while (wiped.replica.table().isLoading()) {
+                wiped.replica.table().onIteration();
+            }
+            if (wiped.replica.table().rows().count(StreamRow.TYPE) == 2 && wiped.log.lastIndex() < deletion) {
+                wasEarly[0] = true;
+                assertFalse(wiped.replica.table().isReady());
+            }
+        };
+        cluster.connect(cluster.members);
+        cluster.await("the catch-up", () -> wiped.replica.commitIndex() >= deletion);
+
+        assertTrue(wasEarly[0]);
+        assertEquals("*1 " + message("2-0", "new"), wiped.ask("XRANGE a - +"));
+    }
+}
