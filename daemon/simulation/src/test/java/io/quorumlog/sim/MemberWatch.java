@@ -76,6 +76,8 @@ final class MemberWatch {
             case RecordKind.TRIM -> "writes trim";
             case RecordKind.TABLE -> "writes table entry";
             case RecordKind.CHECKPOINT -> "writes checkpoint";
+            case RecordKind.MESSAGE -> "writes message";
+            case RecordKind.NODE -> "writes index node";
             case RecordKind.FILE_STATE -> "writes file state";
             case RecordKind.HARD_STATE -> "writes hard state, commit@term";
             case RecordKind.FILE_HEADER -> "writes file header";

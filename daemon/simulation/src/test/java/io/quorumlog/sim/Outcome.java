@@ -104,6 +104,13 @@ enum Outcome {
     TABLE_LOADED_IN_SLICES,
     FRESH_READ_ON_FOLLOWER,
 
+    MESSAGE_ADDED,
+    MESSAGE_DELETED,
+    IFLAST_CONFLICT,
+    STREAM_READ_ON_FOLLOWER,
+    /** A member that had deleted files answered a read with messages. */
+    STREAM_READ_FROM_TRIMMED_LOG,
+
     LEARNER_ADDED,
     LEARNER_PROMOTED,
     MEMBER_REMOVED,

@@ -26,6 +26,7 @@ final class Simulation {
     private static final int LIVENESS_TIMEOUTS = 12;
     private static final int SETTLING_TIMEOUTS = 4;
     private static final int OPERATORS = 2;
+    private static final int STREAM_CLIENTS = 4;
     private static final int SUCCESSION_TIMEOUTS = 4;
     private static final int SUCCESSION_ROUND_TRIPS = 6;
     private static final long LOOK_NS = 5_000_000;
@@ -59,6 +60,7 @@ final class Simulation {
     private final WriterPlan writerPlan;
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
+    private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
 
@@ -107,6 +109,9 @@ final class Simulation {
         while (plan.membership.changes() && operators.size() < OPERATORS) {
             operators.add(new SimOperator(this, ++id, random.split()));
         }
+        while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
+            streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
+        }
         membershipLiveness = new MembershipLiveness(this, operators);
     }
 
@@ -125,6 +130,7 @@ final class Simulation {
             }
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
+            streamClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
             faults.start();
             runUntil(plan.durationNs);
@@ -386,6 +392,9 @@ final class Simulation {
         }
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
+        }
+        if (!streamClients.stream().allMatch(SimStreamClient::isAnswered)) {
+            return "a stream command is not answered";
         }
         for (final SimNode node : members) {
             if (!node.isTableReady()) {

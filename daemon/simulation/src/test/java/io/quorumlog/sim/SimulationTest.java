@@ -14,6 +14,7 @@ class SimulationTest {
     private static final long WRITER_SEEDS = 100;
     private static final long FAILOVER_SEEDS = 30;
     private static final long MEMBERSHIP_SEEDS = 30;
+    private static final long STREAM_SEEDS = 30;
     private static final long ALL_SEEDS = 2_600;
 
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
@@ -23,6 +24,7 @@ class SimulationTest {
         tally.add(run(WriterPlan.BLOCK + 1, WriterPlan.BLOCK + WRITER_SEEDS));
         tally.add(run(WriterPlan.FAILOVER_BLOCK + 1, WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS));
         tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS));
+        tally.add(run(WriterPlan.STREAM_BLOCK + 1, WriterPlan.STREAM_BLOCK + STREAM_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
@@ -53,6 +55,7 @@ class SimulationTest {
             assertEquals(traceHash(withFailovers), traceHash(withFailovers), "seed " + withFailovers);
         }
         assertEquals(traceHash(MembershipPlan.BLOCK + 1), traceHash(MembershipPlan.BLOCK + 1));
+        assertEquals(traceHash(WriterPlan.STREAM_BLOCK + 1), traceHash(WriterPlan.STREAM_BLOCK + 1));
         assertNotEquals(traceHash(1), traceHash(2));
     }
 

@@ -29,6 +29,9 @@ record WriterPlan(
 
     static final long FAILOVER_SEEDS = 1_000;
 
+    /** The first seed of a block that also has streams. Its even seeds have failovers. */
+    static final long STREAM_BLOCK = 5 * BLOCK;
+
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
@@ -36,7 +39,11 @@ record WriterPlan(
     }
 
     private static boolean hasFailovers(final long seed) {
-        return seed >= FAILOVER_BLOCK && seed < FAILOVER_BLOCK + FAILOVER_SEEDS;
+        return (seed >= FAILOVER_BLOCK && seed < FAILOVER_BLOCK + FAILOVER_SEEDS) || (hasStreams(seed) && seed % 2 == 0);
+    }
+
+    static boolean hasStreams(final long seed) {
+        return seed >= STREAM_BLOCK && seed < STREAM_BLOCK + BLOCK;
     }
 
     static WriterPlan draw(final long seed, final SimRandom random) {
@@ -52,7 +59,9 @@ record WriterPlan(
                         (int) random.betweenByMagnitude(40, 4_000),
                         (int) random.between(1, 2),
                         (int) random.between(2, 6),
-                        (int) random.between(2, 3)),
+                        (int) random.between(2, 3))
+                        // Not drawn, so that the other blocks keep their random numbers.
+                        .withStreams(TableLimits.DEFAULT.tableBytes(), 2 + (int) (seed % 3), 1 + (int) (seed % 5)),
                 failovers);
     }
 }

@@ -32,6 +32,7 @@ public final class Invariants {
     private final CommittedLog committed = new CommittedLog();
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
+    private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final ObservedMember[] members;
     private final Memberships memberships;
     private final SimulationInvariant[] rules;
@@ -72,11 +73,16 @@ public final class Invariants {
             new CheckpointIsKept(),
             tables,
             writers,
+            streams,
         };
     }
 
     public CommittedLog committed() {
         return committed;
+    }
+
+    public StreamsAreLinearizable streams() {
+        return streams;
     }
 
     public Memberships memberships() {

@@ -56,6 +56,7 @@ final class TableIsReplay extends SimulationInvariant {
             switch (operation) {
                 case TableEntry.PUT -> rows.put(key, value);
                 case TableEntry.DELETE -> rows.remove(key);
+                case TableEntry.CLEAR -> rows.keySet().removeIf(each -> each[0] == key[0]);
                 default ->
                     rows.computeIfPresent(
                             key,
