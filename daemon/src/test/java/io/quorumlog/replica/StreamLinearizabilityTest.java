@@ -40,8 +40,11 @@ class StreamLinearizabilityTest {
         assertEquals("$3 2-0 $3 1-0", cluster.leader(cluster.except(leader)).ask("XADD a 2 f v", "XADD b 1 f v"));
         leader.isPaused = false;
 
+        leader.client.send(request);
+        cluster.run(1);
         assertTrue(leader.replica.isLeader());
-        assertRefused(leader.ask(request));
+        leader.client.session.onProgress(); // Makes it look at its pending replies, as any event would.
+        assertRefused(leader.ask());
     }
 
     @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.raft.Membership;
@@ -53,6 +54,14 @@ public final class ChangedLog implements AutoCloseable {
 
     public ChangedLog client(final String text) {
         return append(RecordKind.CLIENT, new UnsafeBuffer(text.getBytes(ISO_8859_1)), text.length());
+    }
+
+    /** Adds a row with a key of one byte and no value. */
+    public ChangedLog row(final byte type) {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[TableEntry.EFFECTS_OFFSET + TableEntry.EFFECT_HEADER_LENGTH + 1]);
+        payload.putLong(0, log.lastClientIndex(), LITTLE_ENDIAN);
+        payload.putBytes(TableEntry.EFFECTS_OFFSET, new byte[] {TableEntry.PUT, 1, 0, 0, 0, type});
+        return append(RecordKind.TABLE, payload, payload.capacity());
     }
 
     public ChangedLog emptyCheckpoint() {

@@ -2,7 +2,9 @@ package io.quorumlog.node.offline;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.stream.StreamId;
 import java.time.Instant;
 import org.agrona.DirectBuffer;
 
@@ -10,7 +12,8 @@ import org.agrona.DirectBuffer;
  * Formats an entry as a readable line: {@code 12@3 2026-11-25T10:00:00.123Z client 5 "hello"}. Printable ASCII in the
  * payload is unchanged, except that backslashes and quotes are escaped with a backslash. Line feed, carriage return and
  * tab become {@code \n}, {@code \r} and {@code \t}, and all other bytes become {@code \xNN}. A truncated payload is
- * followed by the number of omitted bytes. A {@code MEMBERS} entry is decoded. Not thread-safe.
+ * followed by the number of omitted bytes. A {@code MEMBERS} entry is decoded, and a message shows its stream, ID and
+ * fields. Not thread-safe.
  */
 final class EntryFormatter {
     /** The default limit on the payload bytes shown. Each byte takes at most four characters. */
@@ -36,22 +39,27 @@ final class EntryFormatter {
                 : null;
         if (members != null) {
             line.append(MembersText.of(members));
+        } else if (entry.kind() == RecordKind.MESSAGE) {
+            final int fields = MessageEntry.fieldsOffset(entry);
+            appendQuoted(entry, LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(entry));
+            line.append(' ').append(new StreamId().set(MessageEntry.ms(entry), MessageEntry.sequence(entry))).append(' ');
+            appendQuoted(entry, fields, entry.length() - fields);
         } else {
-            appendPayload(entry);
+            appendQuoted(entry, LogRecord.HEADER_LENGTH, entry.payloadLength());
         }
         return line.append(superseded ? " (superseded)\n" : "\n");
     }
 
-    private void appendPayload(final LogRecord entry) {
+    private void appendQuoted(final LogRecord entry, final int offset, final int length) {
         line.append('"');
-        final int shown = Math.min(entry.payloadLength(), maxShownBytes);
+        final int shown = Math.min(length, maxShownBytes);
         final DirectBuffer bytes = entry.buffer();
         for (int i = 0; i < shown; i++) {
-            append(bytes.getByte(LogRecord.HEADER_LENGTH + i));
+            append(bytes.getByte(offset + i));
         }
         line.append('"');
-        if (shown < entry.payloadLength()) {
-            line.append(" and ").append(entry.payloadLength() - shown).append(" bytes more");
+        if (shown < length) {
+            line.append(" and ").append(length - shown).append(" bytes more");
         }
     }
 

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.LogFixture;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,17 @@ final class EntryFormatterTest {
     private String of(final String payload) {
         return text.of(entry(RecordKind.CLIENT, 1_795_570_458_568L, payload), false)
                 .toString();
+    }
+
+    @Test
+    void messageShowsItsStreamAndId() {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[MessageEntry.NAME_OFFSET + 6]);
+        MessageEntry.encodeHeader(payload, 5, -1, 2);
+        payload.putStringWithoutLengthAscii(MessageEntry.NAME_OFFSET, "ab*0\r\n");
+
+        assertEquals(
+                "7@1 1970-01-01T00:00:00Z message 32 \"ab\" 5-18446744073709551615 \"*0\\r\\n\"\n",
+                new EntryFormatter(10).of(LogFixture.record(RecordKind.MESSAGE, 7, 1, 0, payload.byteArray()), false).toString());
     }
 
     @Test

@@ -29,6 +29,9 @@ import io.quorumlog.store.directory.OpenedLog;
 import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.tail.CommittedTailer;
 import io.quorumlog.store.tail.TailException;
+import io.quorumlog.stream.StreamRow;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.TableLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,6 +154,21 @@ final class SurvivorTest {
         final long index = assertRecreated(1, 3).index();
         try (ChangedLog node = new ChangedLog(directory, IDENTITY)) {
             assertEquals(index - 1, node.log.checkpointStart());
+        }
+    }
+
+    @Test
+    void keepsStreamsButNotWriters() throws IOException {
+        write(Level.STREAMS).emptyCheckpoint().row((byte) 'w').row((byte) 'n').row(StreamRow.TYPE).close();
+
+        survive(SETTING);
+
+        try (ChangedLog node = new ChangedLog(directory, IDENTITY)) {
+            final ReplicatedTable table = new ReplicatedTable(node.log, TableLimits.DEFAULT);
+            table.onIteration();
+            assertTrue(table.isReady());
+            assertEquals(1, table.rows().count(StreamRow.TYPE));
+            assertEquals(0, table.rows().count((byte) 'w') + table.rows().count((byte) 'n'));
         }
     }
 
