@@ -24,7 +24,9 @@ public final class Errors {
     public static String unknownCommand(final Request request) {
         final String name = request.echo(0);
         return "ERR unknown command '" + name + "'"
-                + (OF_OTHER_TYPES.contains(name.toUpperCase(Locale.ROOT)) ? "; of Redis' data types, only streams are supported" : "");
+                + (OF_OTHER_TYPES.contains(name.toUpperCase(Locale.ROOT))
+                        ? "; of Redis' data types, only streams are supported"
+                        : "");
     }
 
     public static String wrongNumberOfArguments(final Command command) {

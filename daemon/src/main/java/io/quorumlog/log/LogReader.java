@@ -255,7 +255,8 @@ public final class LogReader {
 
     /** Moves the cursor to an entry. It walks to one that is a few entries ahead, which is cheaper than a search. */
     public void moveTo(final EntryCursor cursor, final long index) {
-        if (index - cursor.index() <= MAX_WALKED_ENTRIES && cursor.position(entries.generation()) != RecordStream.NONE) {
+        if (index - cursor.index() <= MAX_WALKED_ENTRIES
+                && cursor.position(entries.generation()) != RecordStream.NONE) {
             while (cursor.index() < index) {
                 cursor.advance(entries.generation(), locate(cursor));
             }

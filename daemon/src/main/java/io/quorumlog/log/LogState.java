@@ -255,7 +255,9 @@ public final class LogState {
 
     /** The index of the newest committed entry that has moved {@link #releasedBefore()}; 0 if it is unknown. */
     long releaseIndex() {
-        return Math.max(trimmedBefore().index(), Math.max(checkpoint().index(), neededFrom().index()));
+        return Math.max(
+                trimmedBefore().index(),
+                Math.max(checkpoint().index(), neededFrom().index()));
     }
 
     /** Whether the log may contain table entries. */

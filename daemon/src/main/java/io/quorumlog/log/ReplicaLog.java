@@ -332,7 +332,9 @@ public final class ReplicaLog implements RaftLog {
 
     private boolean hasFileBefore(final long index) {
         final LogFiles files = state.files();
-        for (int file = files.oldest() + 1; file <= files.newest() && state.entries().firstIndex(file) <= index; file++) {
+        for (int file = files.oldest() + 1;
+                file <= files.newest() && state.entries().firstIndex(file) <= index;
+                file++) {
             if (files.stateOffset(file) > 0) {
                 return true;
             }

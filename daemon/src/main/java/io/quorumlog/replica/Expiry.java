@@ -70,7 +70,8 @@ final class Expiry {
     /** Like {@link #isClockDistrusted}, and also notices a jump since the last {@link #onTime}. */
     boolean trusts(final long nowNs, final long newWallMs) {
         return !isClockDistrusted(nowNs)
-                && (offsetMs == NEVER || Math.abs(newWallMs - TimeUnit.NANOSECONDS.toMillis(nowNs) - offsetMs) <= JUMP_MS);
+                && (offsetMs == NEVER
+                        || Math.abs(newWallMs - TimeUnit.NANOSECONDS.toMillis(nowNs) - offsetMs) <= JUMP_MS);
     }
 
     /** Whether more entries have expired than one round may delete. */

@@ -156,7 +156,8 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         janitor = new StreamJanitor(raft, log, table, streams);
-        checkpointer = new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
+        checkpointer =
+                new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         commands = new ReplicaCommands(

@@ -101,8 +101,9 @@ final class RetentionWarnings {
                     + " deleted together before a disk fills");
         }
         if (trimmedFiles.waitsForStreams()) {
-            warnings.add("trimmed files stay on disk, because the oldest one holds a live message of a stream. Remove old"
-                    + " messages with XTRIM, DEL or EXPIRE, or the disk will fill");
+            warnings.add(
+                    "trimmed files stay on disk, because the oldest one holds a live message of a stream. Remove old"
+                            + " messages with XTRIM, DEL or EXPIRE, or the disk will fill");
         }
         warnings.stream().filter(text -> !logged.contains(text)).forEach(surroundings::onRetentionWarning);
         if (isUnreachable()) {

@@ -76,7 +76,8 @@ public final class StreamTree {
         while (true) {
             int slot = 0;
             while (slot < list.size()
-                    && (rank + list.count(slot) <= first || wanted.compare(list.ms(slot), list.sequence(slot)) >= order)) {
+                    && (rank + list.count(slot) <= first
+                            || wanted.compare(list.ms(slot), list.sequence(slot)) >= order)) {
                 rank += list.count(slot++);
             }
             if (slot == list.size() || list.count(slot) == 1) {

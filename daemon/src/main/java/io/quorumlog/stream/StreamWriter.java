@@ -32,12 +32,17 @@ public final class StreamWriter {
     long nextExpiryMs;
 
     StreamWriter(
-            final ReplicaLog log, final Proposer proposer, final StreamRow stream, final StreamIndex index, final int maxEntryBytes) {
+            final ReplicaLog log,
+            final Proposer proposer,
+            final StreamRow stream,
+            final StreamIndex index,
+            final int maxEntryBytes) {
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
         this.index = index;
-        maxMessageBytes = Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
+        maxMessageBytes =
+                Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
 
     /** The limit on a message's whole payload. */

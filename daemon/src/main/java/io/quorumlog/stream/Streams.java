@@ -26,7 +26,8 @@ public final class Streams {
     private long wallMs;
     private boolean mayExpire;
 
-    public Streams(final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
+    public Streams(
+            final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
         this.log = log;
         this.table = table;
         rows = table.rows();

@@ -86,7 +86,10 @@ public final class Checkpointer {
             notBeforeNs = nowNs + MIN_PAUSE_NS + table.rows().bytes() * PAUSE_NS_PER_BYTE;
         }
         final long last = log.checkpointStart();
-        if (start == IDLE && log.nextFirstIndex() > log.neededFrom() && neededFrom(last) > log.neededFrom() && raft.acceptsControlEntries()) {
+        if (start == IDLE
+                && log.nextFirstIndex() > log.neededFrom()
+                && neededFrom(last) > log.neededFrom()
+                && raft.acceptsControlEntries()) {
             // Repeating the last checkpoint's start releases files without writing the rows again.
             proposer.endCheckpoint(last, neededFrom(last));
         }

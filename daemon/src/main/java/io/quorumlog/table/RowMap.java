@@ -218,7 +218,9 @@ public final class RowMap {
                 continue;
             }
             if (Byte.compareUnsigned(page.type(0), type) <= 0) {
-                for (int slot = page.count() - 1; slot >= 0 && Byte.compareUnsigned(page.type(slot), type) >= 0; slot--) {
+                for (int slot = page.count() - 1;
+                        slot >= 0 && Byte.compareUnsigned(page.type(slot), type) >= 0;
+                        slot--) {
                     if (page.type(slot) == type) {
                         page.remove(slot);
                     }

@@ -14,15 +14,34 @@ package io.quorumlog.table;
  * @param streamSeeks random reads of the log that all stream commands together start per iteration
  */
 public record TableLimits(
-        int checkpointSliceBytes, int loadSliceBytes, int searchReads, int unnamedWriters, int namedWriters, long tableBytes, int fanOut, int streamSeeks) {
+        int checkpointSliceBytes,
+        int loadSliceBytes,
+        int searchReads,
+        int unnamedWriters,
+        int namedWriters,
+        long tableBytes,
+        int fanOut,
+        int streamSeeks) {
     private static final long DEFAULT_TABLE_BYTES = 32 << 20;
 
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 
     /** With the default limits for streams. */
     public TableLimits(
-            final int checkpointSliceBytes, final int loadSliceBytes, final int searchReads, final int unnamedWriters, final int namedWriters) {
-        this(checkpointSliceBytes, loadSliceBytes, searchReads, unnamedWriters, namedWriters, DEFAULT_TABLE_BYTES, 16, 32);
+            final int checkpointSliceBytes,
+            final int loadSliceBytes,
+            final int searchReads,
+            final int unnamedWriters,
+            final int namedWriters) {
+        this(
+                checkpointSliceBytes,
+                loadSliceBytes,
+                searchReads,
+                unnamedWriters,
+                namedWriters,
+                DEFAULT_TABLE_BYTES,
+                16,
+                32);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -31,6 +50,13 @@ public record TableLimits(
 
     public TableLimits withStreams(final long newTableBytes, final int newFanOut, final int newStreamSeeks) {
         return new TableLimits(
-                checkpointSliceBytes, loadSliceBytes, searchReads, unnamedWriters, namedWriters, newTableBytes, newFanOut, newStreamSeeks);
+                checkpointSliceBytes,
+                loadSliceBytes,
+                searchReads,
+                unnamedWriters,
+                namedWriters,
+                newTableBytes,
+                newFanOut,
+                newStreamSeeks);
     }
 }

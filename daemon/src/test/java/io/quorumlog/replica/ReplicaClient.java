@@ -30,6 +30,12 @@ final class ReplicaClient implements ReplyOutput {
 
     /** Queues requests, which the member reads in its next iteration. */
     void send(final String... requests) {
+        final String text = encode(requests);
+        input.putBytes(inputEnd, text.getBytes(ISO_8859_1));
+        inputEnd += text.length();
+    }
+
+    static String encode(final String... requests) {
         final StringBuilder text = new StringBuilder();
         for (final String request : requests) {
             final String[] arguments = request.split(" ", -1);
@@ -42,8 +48,7 @@ final class ReplicaClient implements ReplyOutput {
                         .append("\r\n");
             }
         }
-        input.putBytes(inputEnd, text.toString().getBytes(ISO_8859_1));
-        inputEnd += text.length();
+        return text.toString();
     }
 
     /** Pipelines requests, and returns all replies. */
@@ -101,7 +106,9 @@ final class ReplicaClient implements ReplyOutput {
 
     @Override
     public int room() {
-        return outputEnd >= unreadLimit ? 0 : (int) Math.min(MAX_CLAIM_BYTES, Math.max(LEAST_ROOM_BYTES, unreadLimit - outputEnd));
+        return outputEnd >= unreadLimit
+                ? 0
+                : (int) Math.min(MAX_CLAIM_BYTES, Math.max(LEAST_ROOM_BYTES, unreadLimit - outputEnd));
     }
 
     @Override

@@ -17,7 +17,9 @@ class StreamAllocationTest {
     void xaddAllocatesNothingPerRequest() {
         final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT);
-        final String[] requests = IntStream.range(0, REQUESTS).mapToObj(i -> "XADD s" + i % 5 + " MAXLEN ~ 500 * f v").toArray(String[]::new);
+        final String[] requests = IntStream.range(0, REQUESTS)
+                .mapToObj(i -> "XADD s" + i % 5 + " MAXLEN ~ 500 * f v")
+                .toArray(String[]::new);
         long least = Long.MAX_VALUE;
         for (int round = 0; round < 8; round++) {
             member.client.send(requests);

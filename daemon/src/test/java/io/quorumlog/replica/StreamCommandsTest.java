@@ -26,7 +26,9 @@ class StreamCommandsTest {
     private final SingleMember member = new SingleMember(4 << 20, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
 
     private void fill(final String name, final int count) {
-        member.ask(IntStream.rangeClosed(1, count).mapToObj(i -> "XADD " + name + " " + i + " f v").toArray(String[]::new));
+        member.ask(IntStream.rangeClosed(1, count)
+                .mapToObj(i -> "XADD " + name + " " + i + " f v")
+                .toArray(String[]::new));
     }
 
     @Test
@@ -67,17 +69,22 @@ class StreamCommandsTest {
         member.restart();
 
         assertEquals(second, member.number("LAST"));
-        assertTrue(member.ask("READ 1").matches("\\*2 \\*4 :" + first + " \\S+ \\S+ \\$3 one \\*4 :" + second + " .* two"));
+        assertTrue(member.ask("READ 1")
+                .matches("\\*2 \\*4 :" + first + " \\S+ \\S+ \\$3 one \\*4 :" + second + " .* two"));
     }
 
     @Test
     void changesOfStreamsDoNotDisturbAWritersRun() {
         final String once = "APPENDONCE " + member.register("WRITER") + " ";
         fill("a", 3);
-        final String[] replies = member.ask(once + "1 x", "XTRIM a MAXLEN 2", once + "2 y", "XADD a 4 f v", once + "3 z").split(" ", -1);
+        final String[] replies = member.ask(
+                        once + "1 x", "XTRIM a MAXLEN 2", once + "2 y", "XADD a 4 f v", once + "3 z")
+                .split(" ", -1);
         member.restart();
 
-        assertEquals(replies[0] + " " + replies[2] + " " + replies[5] + " :3", member.ask(once + "1 x", once + "2 y", once + "3 z", "XLEN a"));
+        assertEquals(
+                replies[0] + " " + replies[2] + " " + replies[5] + " :3",
+                member.ask(once + "1 x", once + "2 y", once + "3 z", "XLEN a"));
     }
 
     @Test
@@ -163,7 +170,8 @@ class StreamCommandsTest {
         assertEquals(":998 :0", member.ask("XDEL a" + ids, "XDEL a" + ids));
         assertEquals("*2 " + message("1-0", "v") + " " + message("1000-0", "v"), member.ask("XRANGE a - +"));
 
-        final List<String> names = IntStream.range(0, 1000).mapToObj(i -> "n".repeat(250) + i).toList();
+        final List<String> names =
+                IntStream.range(0, 1000).mapToObj(i -> "n".repeat(250) + i).toList();
         member.ask(names.stream().map(name -> "XADD " + name + " 1 f v").toArray(String[]::new));
         assertEquals(":1001 :0", member.ask("DEL a a " + String.join(" ", names), "DBSIZE"));
         assertEquals(0, member.replica.table().rows().bytes());
@@ -174,11 +182,14 @@ class StreamCommandsTest {
         fill("a", 8);
         member.assertError("ERR The ID specified in XSETID is smaller than the target stream top item", "XSETID a 7");
         member.assertError("ERR no such key", "XSETID b 7");
-        assertEquals(":8 +OK $3 3-0", member.ask("XTRIM a MAXLEN 0", "XSETID a 2 ENTRIESADDED 20 MAXDELETEDID 1", "XADD a 3 f v"));
+        assertEquals(
+                ":8 +OK $3 3-0",
+                member.ask("XTRIM a MAXLEN 0", "XSETID a 2 ENTRIESADDED 20 MAXDELETEDID 1", "XADD a 3 f v"));
         assertEquals(
                 "*20 $6 length :1 $15 radix-tree-keys :1 $16 radix-tree-nodes :2 $17 last-generated-id $3 3-0"
                         + " $20 max-deleted-entry-id $3 1-0 $13 entries-added :21 $23 recorded-first-entry-id $3 3-0"
-                        + " $6 groups :0 $11 first-entry " + message("3-0", "v") + " $10 last-entry " + message("3-0", "v"),
+                        + " $6 groups :0 $11 first-entry " + message("3-0", "v") + " $10 last-entry "
+                        + message("3-0", "v"),
                 member.ask("XINFO STREAM a"));
     }
 
@@ -214,7 +225,8 @@ class StreamCommandsTest {
         String cursor = "0";
         int pages = 0;
         do {
-            final String[] words = member.ask("SCAN " + cursor + " MATCH k*p* COUNT 7").split(" ", -1);
+            final String[] words =
+                    member.ask("SCAN " + cursor + " MATCH k*p* COUNT 7").split(" ", -1);
             cursor = words[2];
             Arrays.stream(words).filter(word -> word.matches("[a-z].*")).forEach(found::add);
             member.ask("DEL drop" + pages, "XADD new" + pages++ + " 1 f v");
@@ -264,7 +276,8 @@ class StreamCommandsTest {
     @Test
     void largeBlockedReadsShareABudget() {
         final String request = "XREAD BLOCK 0 STREAMS" + (" " + "n".repeat(256)).repeat(500) + " $".repeat(500);
-        final List<ReplicaClient> readers = Stream.generate(member::connect).limit(25).toList();
+        final List<ReplicaClient> readers =
+                Stream.generate(member::connect).limit(25).toList();
         readers.forEach(reader -> reader.send(request));
         member.idle(1);
         member.assertError("OOM too many reads", request);

@@ -31,7 +31,16 @@ class StreamLinearizabilityTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"XLEN a", "XRANGE a - +", "XREAD STREAMS a 1", "EXISTS b", "XADD a IFLAST 2 3 f v", "XDEL a 2", "XADD b NOMKSTREAM * f v"})
+    @ValueSource(
+            strings = {
+                "XLEN a",
+                "XRANGE a - +",
+                "XREAD STREAMS a 1",
+                "EXISTS b",
+                "XADD a IFLAST 2 3 f v",
+                "XDEL a 2",
+                "XADD b NOMKSTREAM * f v"
+            })
     void deposedLeaderDoesNotAnswerFromItsOldState(final String request) {
         leader.ask("XADD a 1 f v");
         cluster.run(100);
@@ -135,7 +144,8 @@ class StreamLinearizabilityTest {
     @Test
     void splitDeletionThatLosesItsLeaderIsUncertain() {
         IntStream.range(0, 200).forEach(i -> leader.ask("XADD s" + i + " 1 f v"));
-        leader.client.send("DEL" + IntStream.range(0, 200).mapToObj(i -> " s" + i).collect(Collectors.joining()));
+        leader.client.send(
+                "DEL" + IntStream.range(0, 200).mapToObj(i -> " s" + i).collect(Collectors.joining()));
         cluster.run(1);
         leader.isPaused = true;
         final Member successor = cluster.leader(cluster.except(leader));

@@ -46,7 +46,8 @@ final class StreamModel {
             return delete(name, stream);
         } else if (choice < 154) {
             final long min = anyId(stream) - 20;
-            return new Step("XTRIM " + name + " MINID " + Math.max(0, min), ":" + removeAll(stream.messages.headMap(min)));
+            return new Step(
+                    "XTRIM " + name + " MINID " + Math.max(0, min), ":" + removeAll(stream.messages.headMap(min)));
         } else if (choice < 155) {
             return new Step("DEL " + name, streams.remove(name) == null ? ":0" : ":1");
         } else if (choice < 165) {
@@ -69,7 +70,8 @@ final class StreamModel {
     /** Reads all streams whole. */
     List<Step> readAll() {
         final List<Step> steps = new ArrayList<>(List.of(new Step("DBSIZE", ":" + streams.size())));
-        streams.forEach((name, stream) -> steps.add(new Step("XRANGE " + name + " - +", array(stream.messages, Integer.MAX_VALUE))));
+        streams.forEach((name, stream) ->
+                steps.add(new Step("XRANGE " + name + " - +", array(stream.messages, Integer.MAX_VALUE))));
         return steps;
     }
 

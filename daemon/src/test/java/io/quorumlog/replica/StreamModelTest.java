@@ -19,10 +19,13 @@ class StreamModelTest {
     @ValueSource(ints = {2, 3, 16})
     void singleMemberAgreesThroughRestartsAndTrims(final int fanOut) {
         Seeds.run(3, random -> {
-            final SingleMember member = new SingleMember(32 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, fanOut, 2));
+            final SingleMember member =
+                    new SingleMember(32 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, fanOut, 2));
             final StreamModel model = new StreamModel(random);
             for (int round = 0; round < 40; round++) {
-                final List<Step> steps = Stream.generate(model::next).limit(1 + random.nextInt(100)).toList();
+                final List<Step> steps = Stream.generate(model::next)
+                        .limit(1 + random.nextInt(100))
+                        .toList();
                 check(steps, member.client);
                 if (random.nextInt(3) == 0) {
                     member.number("TRIM " + (member.replica.commitIndex() + 1));
@@ -60,8 +63,11 @@ class StreamModelTest {
                     default -> {}
                 }
                 cluster.connect(cluster.members);
-                cluster.await("the catch-up", () -> cluster.members.stream()
-                        .allMatch(each -> !each.replica.isBlank() && each.replica.commitIndex() == successor.log.lastIndex()));
+                cluster.await(
+                        "the catch-up",
+                        () -> cluster.members.stream()
+                                .allMatch(each -> !each.replica.isBlank()
+                                        && each.replica.commitIndex() == successor.log.lastIndex()));
                 cluster.members.forEach(each -> check(model.readAll(), each.client));
             }
         });

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StreamRetentionTest {
     private static final String FILLER = "APPEND " + "x".repeat(2000);
 
-    private final SingleMember member = new SingleMember(16 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
+    private final SingleMember member =
+            new SingleMember(16 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
 
     /** Returns the index of the message, which has files of its own before and after it. */
     private long addBetweenFiles(final String request) {
@@ -88,7 +89,7 @@ class StreamRetentionTest {
         final long first = addBetweenFiles("XADD a 1 f " + "x".repeat(3000));
         final String whole = member.ask("XRANGE a - +");
         final ReplicaClient reader = member.connect();
-        
+
         reader.acceptUpTo(1);
         reader.send("XRANGE a - +");
         member.idle(1);

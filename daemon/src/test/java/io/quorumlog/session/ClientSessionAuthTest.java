@@ -65,7 +65,18 @@ class ClientSessionAuthTest {
             Command.SUBSCRIBE,
             Command.PSUBSCRIBE,
             Command.UNSUBSCRIBE,
-            Command.PUNSUBSCRIBE, Command.XRANGE, Command.XREVRANGE, Command.XREAD, Command.XLEN, Command.XINFO, Command.SCAN, Command.EXISTS, Command.TYPE, Command.DBSIZE, Command.TTL, Command.PTTL);
+            Command.PUNSUBSCRIBE,
+            Command.XRANGE,
+            Command.XREVRANGE,
+            Command.XREAD,
+            Command.XLEN,
+            Command.XINFO,
+            Command.SCAN,
+            Command.EXISTS,
+            Command.TYPE,
+            Command.DBSIZE,
+            Command.TTL,
+            Command.PTTL);
 
     private static final Set<Command> FOR_APPENDERS = EnumSet.of(
             Command.APPEND,
@@ -74,9 +85,24 @@ class ClientSessionAuthTest {
             Command.APPENDONCE,
             Command.APPENDIFONCE,
             Command.OUTCOME,
-            Command.WRITEREND, Command.XADD, Command.XTRIM, Command.XDEL, Command.XSETID, Command.DEL, Command.UNLINK, Command.EXPIRE, Command.PEXPIRE, Command.PERSIST);
-    private static final Set<Command> FOR_ADMINS =
-            EnumSet.of(Command.TRANSFER, Command.ADD, Command.REMOVE, Command.REPLACE, Command.TRIM, Command.FLUSHDB, Command.FLUSHALL);
+            Command.WRITEREND,
+            Command.XADD,
+            Command.XTRIM,
+            Command.XDEL,
+            Command.XSETID,
+            Command.DEL,
+            Command.UNLINK,
+            Command.EXPIRE,
+            Command.PEXPIRE,
+            Command.PERSIST);
+    private static final Set<Command> FOR_ADMINS = EnumSet.of(
+            Command.TRANSFER,
+            Command.ADD,
+            Command.REMOVE,
+            Command.REPLACE,
+            Command.TRIM,
+            Command.FLUSHDB,
+            Command.FLUSHALL);
 
     private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);
     private final Sessions sessions = FakeClient.sessions(log);

@@ -58,7 +58,8 @@ public final class ChangedLog implements AutoCloseable {
 
     /** Adds a row with a key of one byte and no value. */
     public ChangedLog row(final byte type) {
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[TableEntry.EFFECTS_OFFSET + TableEntry.EFFECT_HEADER_LENGTH + 1]);
+        final UnsafeBuffer payload =
+                new UnsafeBuffer(new byte[TableEntry.EFFECTS_OFFSET + TableEntry.EFFECT_HEADER_LENGTH + 1]);
         payload.putLong(0, log.lastClientIndex(), LITTLE_ENDIAN);
         payload.putBytes(TableEntry.EFFECTS_OFFSET, new byte[] {TableEntry.PUT, 1, 0, 0, 0, type});
         return append(RecordKind.TABLE, payload, payload.capacity());

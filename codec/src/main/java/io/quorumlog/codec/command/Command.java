@@ -77,22 +77,48 @@ public enum Command {
     TAIL(arguments(1, 3)
             .first("from")
             .flags(IN_CLI)
-            .help("from [FRESH] [ALL]", "streams entries from an index, @ms or $ as they commit, until the next request")),
+            .help(
+                    "from [FRESH] [ALL]",
+                    "streams entries from an index, @ms or $ as they commit, until the next request")),
     LAST(arguments(0, 1)
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("[FRESH]", "returns the index of the last committed client entry (0: none); with FRESH on any node")),
-    XADD(arguments(4, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
-    XRANGE(arguments(3, ANY).flags(AS_IN_REDIS).help("key start end [COUNT n]", "reads a stream's messages between two IDs; - and + are its ends")),
+    XADD(arguments(4, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
+    XRANGE(arguments(3, ANY)
+            .flags(AS_IN_REDIS)
+            .help("key start end [COUNT n]", "reads a stream's messages between two IDs; - and + are its ends")),
     XREVRANGE(arguments(3, ANY).flags(AS_IN_REDIS).help("key end start [COUNT n]", "the same, newest first")),
-    XREAD(arguments(3, ANY).flags(AS_IN_REDIS).help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
+    XREAD(arguments(3, ANY)
+            .flags(AS_IN_REDIS)
+            .help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
     XLEN(arguments(1, 1).flags(AS_IN_REDIS).help("key", "returns the number of a stream's messages")),
-    XTRIM(arguments(3, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
-    XDEL(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key id ...", "removes messages from a stream")),
-    XSETID(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key id", "sets a stream's last ID")),
+    XTRIM(arguments(3, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
+    XDEL(arguments(2, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key id ...", "removes messages from a stream")),
+    XSETID(arguments(2, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key id", "sets a stream's last ID")),
     XINFO(arguments(1, ANY).flags(AS_IN_REDIS).help("STREAM key [FULL]", "describes a stream")),
-    DEL(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key ...", "deletes streams")),
-    SCAN(arguments(1, ANY).flags(AS_IN_REDIS).help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
-    EXPIRE(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS).help("key seconds", "deletes a stream after this time")),
+    DEL(arguments(1, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key ...", "deletes streams")),
+    SCAN(arguments(1, ANY)
+            .flags(AS_IN_REDIS)
+            .help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
+    EXPIRE(arguments(2, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key seconds", "deletes a stream after this time")),
     PING(arguments(0, 1)
             .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
             .help("[text]", "returns PONG, or the text")),

@@ -11,7 +11,15 @@ class StreamEntriesTest {
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[2048]);
 
     @ParameterizedTest
-    @CsvSource({"0, 27, true", "0, 26, false", "0, 0, false", "256, 283, true", "256, 282, false", "257, 999, false", "65535, 999, false"})
+    @CsvSource({
+        "0, 27, true",
+        "0, 26, false",
+        "0, 0, false",
+        "256, 283, true",
+        "256, 282, false",
+        "257, 999, false",
+        "65535, 999, false"
+    })
     void messageHasABoundedNameAndFields(final int nameLength, final int length, final boolean isValid) {
         MessageEntry.encodeHeader(payload, 1, 2, nameLength);
         assertEquals(isValid, RecordKind.isWellFormed(RecordKind.MESSAGE, payload, 0, length));

@@ -43,7 +43,8 @@ final class SimStreamClient {
         if (isReader && caller.isIdle() && random.percent(10)) {
             caller.hangUp();
         }
-        if (!caller.checkConnection() && !(isReader ? caller.connectTo(caller.anyMember()) : caller.connectToLeader())) {
+        if (!caller.checkConnection()
+                && !(isReader ? caller.connectTo(caller.anyMember()) : caller.connectToLeader())) {
             return;
         }
         // The first release does not know streams, but the code that stands in for it does.
@@ -79,12 +80,13 @@ final class SimStreamClient {
     private void add(final String expectedLast, final int since, final String name) {
         final int most = (int) random.between(random.percent(10) ? 0 : 8, 24);
         final String value = id + "." + messages++;
-        final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast) + " MAXLEN " + most + " * " + most + " " + value;
+        final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast) + " MAXLEN "
+                + most + " * " + most + " " + value;
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
                 rule.onAdded(value, text(reply));
                 if (expectedLast != null) {
-                    
+
                     rule.checkPredecessor(value, expectedLast);
                 }
                 simulation.reached(Outcome.MESSAGE_ADDED);
@@ -94,7 +96,11 @@ final class SimStreamClient {
                 rule.onRefusedMessage(value);
             }
             if (failure.code().equals("CONFLICT")) {
-                rule.checkReply(since, name, request + " is told " + failure.text(), stream -> failure.message().equals("last is " + stream.lastId()));
+                rule.checkReply(
+                        since,
+                        name,
+                        request + " is told " + failure.text(),
+                        stream -> failure.message().equals("last is " + stream.lastId()));
                 simulation.reached(Outcome.IFLAST_CONFLICT);
             } else {
                 onFailure(request, failure);
@@ -106,7 +112,12 @@ final class SimStreamClient {
         final String request = "XDEL " + name + " " + messageId;
         rule.onDeletion(request);
         call(request, reply -> {
-            rule.checkReply(since, name, request + " is answered", stream -> stream.messages().stream().noneMatch(each -> each.id().equals(messageId)));
+            rule.checkReply(
+                    since,
+                    name,
+                    request + " is answered",
+                    stream -> stream.messages().stream()
+                            .noneMatch(each -> each.id().equals(messageId)));
             if (reply.equals(new Reply.Number(1))) {
                 simulation.reached(Outcome.MESSAGE_DELETED);
             }

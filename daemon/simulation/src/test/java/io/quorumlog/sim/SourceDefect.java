@@ -551,11 +551,51 @@ enum SourceDefect implements KnownMistake {
             "raft/Raft.java",
             "return members.isVoter(self)",
             "return members.isMember(self)"),
-    FILE_THAT_IS_DELETED_WITH_A_LIVE_MESSAGE("52", "a checkpoint releases the files of live messages", WriterPlan.STREAM_BLOCK + 1, 100, Set.of("StreamsAreLinearizable", Frames.OWN_CHECK), "table/Checkpointer.java", "Math.max(log.neededFrom(), oldestReference.getAsLong())", "Long.MAX_VALUE"),
-    STREAM_READ_THAT_IS_NOT_FRESH("51", "a member answers a stream read from its own log, however stale", WriterPlan.STREAM_BLOCK + 1, 100, Set.of("StreamsAreLinearizable", Frames.OWN_CHECK), "command/stream/StreamChecks.java", "if (!context.isFresh()) {", "if (false) {"),
-    STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES("51", "a stream read does not wait for the commit of the state that it shows", WriterPlan.STREAM_BLOCK + 1, 100, Set.of("StreamsAreLinearizable", Frames.OWN_CHECK), "command/stream/StreamRead.java", "log.commitIndex() >= planIndex", "true"),
-    CONFLICT_THAT_IS_TOLD_AT_ONCE("51", "IFLAST fails on a state that is neither committed nor confirmed", WriterPlan.STREAM_BLOCK + 1, 100, Set.of("StreamsAreLinearizable", Frames.OWN_CHECK), "command/stream/WriteReply.java", "DeferredReply.read(replies -> replies.error(error), context)", "context.fail(error)"),
-    SEARCH_THAT_ENTERS_A_TRIMMED_NODE("52", "a search enters a node whose messages are all trimmed", WriterPlan.STREAM_BLOCK + 1, 100, Set.of("StreamsAreLinearizable", Frames.OWN_CHECK), "stream/StreamTree.java", "rank + list.count(slot) <= first", "false");
+    FILE_THAT_IS_DELETED_WITH_A_LIVE_MESSAGE(
+            "52",
+            "a checkpoint releases the files of live messages",
+            WriterPlan.STREAM_BLOCK + 1,
+            100,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "table/Checkpointer.java",
+            "Math.max(log.neededFrom(), oldestReference.getAsLong())",
+            "Long.MAX_VALUE"),
+    STREAM_READ_THAT_IS_NOT_FRESH(
+            "51",
+            "a member answers a stream read from its own log, however stale",
+            WriterPlan.STREAM_BLOCK + 1,
+            100,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "command/stream/StreamChecks.java",
+            "if (!context.isFresh()) {",
+            "if (false) {"),
+    STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES(
+            "51",
+            "a stream read does not wait for the commit of the state that it shows",
+            WriterPlan.STREAM_BLOCK + 1,
+            100,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "command/stream/StreamRead.java",
+            "log.commitIndex() >= planIndex",
+            "true"),
+    CONFLICT_THAT_IS_TOLD_AT_ONCE(
+            "51",
+            "IFLAST fails on a state that is neither committed nor confirmed",
+            WriterPlan.STREAM_BLOCK + 1,
+            100,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "command/stream/WriteReply.java",
+            "DeferredReply.read(replies -> replies.error(error), context)",
+            "context.fail(error)"),
+    SEARCH_THAT_ENTERS_A_TRIMMED_NODE(
+            "52",
+            "a search enters a node whose messages are all trimmed",
+            WriterPlan.STREAM_BLOCK + 1,
+            100,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "stream/StreamTree.java",
+            "rank + list.count(slot) <= first",
+            "false");
 
     private static final String PACKAGE = "io/quorumlog/";
 

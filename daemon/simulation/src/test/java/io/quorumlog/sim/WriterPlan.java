@@ -39,7 +39,8 @@ record WriterPlan(
     }
 
     private static boolean hasFailovers(final long seed) {
-        return (seed >= FAILOVER_BLOCK && seed < FAILOVER_BLOCK + FAILOVER_SEEDS) || (hasStreams(seed) && seed % 2 == 0);
+        return (seed >= FAILOVER_BLOCK && seed < FAILOVER_BLOCK + FAILOVER_SEEDS)
+                || (hasStreams(seed) && seed % 2 == 0);
     }
 
     static boolean hasStreams(final long seed) {
@@ -55,11 +56,11 @@ record WriterPlan(
                 random.percent(70) ? (int) random.between(1, 6) : 0,
                 (int) random.betweenByMagnitude(1, 16),
                 new TableLimits(
-                        (int) random.betweenByMagnitude(1, 400),
-                        (int) random.betweenByMagnitude(40, 4_000),
-                        (int) random.between(1, 2),
-                        (int) random.between(2, 6),
-                        (int) random.between(2, 3))
+                                (int) random.betweenByMagnitude(1, 400),
+                                (int) random.betweenByMagnitude(40, 4_000),
+                                (int) random.between(1, 2),
+                                (int) random.between(2, 6),
+                                (int) random.between(2, 3))
                         // Not drawn, so that the other blocks keep their random numbers.
                         .withStreams(TableLimits.DEFAULT.tableBytes(), 2 + (int) (seed % 3), 1 + (int) (seed % 5)),
                 failovers);

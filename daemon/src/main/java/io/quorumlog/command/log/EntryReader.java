@@ -58,7 +58,6 @@ final class EntryReader {
 
     void includeMessages(final boolean yes) {
         includesMessages = yes;
-        isPassing = false;
     }
 
     boolean includesMessages() {
@@ -92,6 +91,7 @@ final class EntryReader {
     /** Moves before the entry at {@code index}, from 1. */
     void seek(final long index) {
         cursor.seek(index);
+        isPassing = false;
     }
 
     /** Index at which the next entry is looked for. */
@@ -214,7 +214,8 @@ final class EntryReader {
             return;
         }
         if (isMessage) {
-            replies.bulk(view.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(view));
+            replies.bulk(
+                    view.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(view));
             IdText.write(output, MessageEntry.ms(view), MessageEntry.sequence(view));
         } else {
             replies.crLf();

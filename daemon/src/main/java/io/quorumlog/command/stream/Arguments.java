@@ -45,7 +45,11 @@ final class Arguments {
     }
 
     static boolean id(
-            final DirectBuffer text, final int offset, final int length, final long defaultSequence, final StreamId id) {
+            final DirectBuffer text,
+            final int offset,
+            final int length,
+            final long defaultSequence,
+            final StreamId id) {
         final int end = offset + length;
         int dash = offset;
         while (dash < end && text.getByte(dash) != '-') {
@@ -68,7 +72,10 @@ final class Arguments {
         for (int at = from; at < to; at++) {
             final int digit = text.getByte(at) - '0';
             final long next = 10 * value + digit;
-            if (digit < 0 || digit > 9 || Long.compareUnsigned(value, MAX_TENTH) > 0 || Long.compareUnsigned(next, digit) < 0) {
+            if (digit < 0
+                    || digit > 9
+                    || Long.compareUnsigned(value, MAX_TENTH) > 0
+                    || Long.compareUnsigned(next, digit) < 0) {
                 return false;
             }
             value = next;

@@ -55,7 +55,8 @@ public final class EditCommands {
             return refusal;
         }
         final Streams streams = context.log().streams();
-        final String conflict = StreamChecks.select(request, 1, streams) ? ids.conflict(streams) : Arguments.NO_SUCH_KEY;
+        final String conflict =
+                StreamChecks.select(request, 1, streams) ? ids.conflict(streams) : Arguments.NO_SUCH_KEY;
         if (conflict != null) {
             return WriteReply.refuse(conflict, context);
         }
@@ -77,7 +78,8 @@ public final class EditCommands {
         final StreamId maxDeleted = new StreamId();
         long entriesAdded = -1;
 
-        @Nullable String parse(final Request request) {
+        @Nullable
+        String parse(final Request request) {
             if (!Arguments.id(request, 2, last)) {
                 return Arguments.INVALID_ID;
             }
@@ -85,7 +87,9 @@ public final class EditCommands {
                 if (Keyword.ENTRIESADDED.hasValueAt(request, at)) {
                     entriesAdded = Arguments.integer(request, at + 1);
                     if (entriesAdded < 0) {
-                        return entriesAdded == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : "ERR entries_added must be positive";
+                        return entriesAdded == Arguments.NOT_AN_INTEGER
+                                ? Arguments.INVALID_INTEGER
+                                : "ERR entries_added must be positive";
                     }
                 } else if (!Keyword.MAXDELETEDID.hasValueAt(request, at)) {
                     return Arguments.SYNTAX_ERROR;
@@ -98,10 +102,8 @@ public final class EditCommands {
             return null;
         }
 
-        @Nullable String conflict(final Streams streams) {
-            if (last.compare(streams.row().maxDeletedId()) < 0) {
-                return "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id";
-            }
+        @Nullable
+        String conflict(final Streams streams) {
             if (streams.tree().hasAfter(last)) {
                 return "ERR The ID specified in XSETID is smaller than the target stream top item";
             }

@@ -36,7 +36,8 @@ public final class ExpiryCommands {
             return refusal;
         }
         final long timeMs = streams.nowMs() + delayMs;
-        if (!StreamChecks.select(request, 1, streams) || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
+        if (!StreamChecks.select(request, 1, streams)
+                || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
             return WriteReply.unchanged(context);
         }
         final StreamWriter writer = streams.writer();

@@ -72,7 +72,8 @@ public final class InfoCommand {
     private static ReplyPlan full(final Streams streams, final long count) {
         return common(streams, 2)
                 .add(replies -> replies.bulk("entries"))
-                .addMessages(new MessageRange(streams.tree().snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false))
+                .addMessages(new MessageRange(
+                        streams.tree().snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false))
                 .add(replies -> {
                     replies.bulk("groups");
                     replies.arrayHeader(0);

@@ -47,7 +47,9 @@ public final class KeyCommands {
 
     public static Outcome dbsize(final Request request, final CommandContext context) {
         final Outcome refusal = StreamChecks.read(request, context);
-        return refusal != null ? refusal : StreamRead.integer(context.log().streams().count(), context);
+        return refusal != null
+                ? refusal
+                : StreamRead.integer(context.log().streams().count(), context);
     }
 
     public static Outcome scan(final Request request, final CommandContext context) {
@@ -63,7 +65,8 @@ public final class KeyCommands {
             if (Keyword.COUNT.hasValueAt(request, at)) {
                 count = Arguments.integer(request, at + 1);
                 if (count < 1) {
-                    return context.fail(count == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : Arguments.SYNTAX_ERROR);
+                    return context.fail(
+                            count == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : Arguments.SYNTAX_ERROR);
                 }
             } else if (Keyword.MATCH.hasValueAt(request, at)) {
                 pattern = at + 1;
@@ -74,7 +77,8 @@ public final class KeyCommands {
             }
         }
         if (pattern != 0 && request.argumentLength(pattern) > MAX_PATTERN_LENGTH) {
-            return context.fail("ERR the pattern has " + request.argumentLength(pattern) + " bytes; the limit is " + MAX_PATTERN_LENGTH);
+            return context.fail("ERR the pattern has " + request.argumentLength(pattern) + " bytes; the limit is "
+                    + MAX_PATTERN_LENGTH);
         }
         final Outcome refusal = StreamChecks.read(request, context);
         if (refusal != null) {

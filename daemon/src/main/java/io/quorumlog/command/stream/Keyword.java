@@ -6,7 +6,28 @@ import io.quorumlog.codec.server.Request;
 
 /** The option names of the stream commands, which match in any case. */
 enum Keyword {
-    ASYNC, BLOCK, COUNT, ENTRIESADDED, FULL, GROUP, GT, IFLAST, LIMIT, LT, MATCH, MAXDELETEDID, MAXLEN, MINID, NOACK, NOMKSTREAM, NX, STREAM, STREAMS, SYNC, TYPE, XX;
+    ASYNC,
+    BLOCK,
+    COUNT,
+    ENTRIESADDED,
+    FULL,
+    GROUP,
+    GT,
+    IFLAST,
+    LIMIT,
+    LT,
+    MATCH,
+    MAXDELETEDID,
+    MAXLEN,
+    MINID,
+    NOACK,
+    NOMKSTREAM,
+    NX,
+    STREAM,
+    STREAMS,
+    SYNC,
+    TYPE,
+    XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.
     private final byte[] word = name().getBytes(US_ASCII);

@@ -33,7 +33,8 @@ final class MessageRange implements ReplyPlan.Step {
     private int openOffset;
 
     /** Both IDs are included, and must not change. */
-    MessageRange(final byte[] snapshot, final StreamId from, final StreamId to, final long most, final boolean isReversed) {
+    MessageRange(
+            final byte[] snapshot, final StreamId from, final StreamId to, final long most, final boolean isReversed) {
         this.snapshot = snapshot;
         this.from = from;
         this.to = to;
@@ -106,7 +107,9 @@ final class MessageRange implements ReplyPlan.Step {
     /** A message that took several calls is verified again before its last piece, so a damaged one is never completed. */
     private void writeFields(final LogRecord message, final boolean isVerified, final CommandContext context) {
         final int end = message.length();
-        for (int room = context.output().room(); openOffset < end && room > 0; room = context.output().room()) {
+        for (int room = context.output().room();
+                openOffset < end && room > 0;
+                room = context.output().room()) {
             final int piece = Math.min(end - openOffset, room);
             final LogRecord source = isVerified || openOffset + piece < end
                     ? message

@@ -53,14 +53,16 @@ public final class RangeCommands {
     }
 
     /** Parses {@code -}, {@code +} or {@code [(]ms[-sequence]} into an inclusive bound. Returns the error, or null. */
-    private static @Nullable String bound(final Request request, final int at, final boolean isStart, final StreamId id) {
+    private static @Nullable String bound(
+            final Request request, final int at, final boolean isStart, final StreamId id) {
         if (Arguments.is(request, at, '-') || Arguments.is(request, at, '+')) {
             id.set(Arguments.is(request, at, '-') ? MessageRange.LOWEST : MessageRange.HIGHEST);
             return null;
         }
         final int prefix = Arguments.startsWith(request, at, '(') ? 1 : 0;
         final int offset = request.argumentOffset(at) + prefix;
-        if (!Arguments.id(request.buffer(), offset, request.argumentLength(at) - prefix, isStart ? 0 : StreamId.MAX, id)) {
+        if (!Arguments.id(
+                request.buffer(), offset, request.argumentLength(at) - prefix, isStart ? 0 : StreamId.MAX, id)) {
             return Arguments.INVALID_ID;
         }
         if (prefix == 0 || (isStart ? id.increment() : id.decrement())) {

@@ -66,7 +66,8 @@ final class ReplyPlan {
             if (step.write(context)) {
                 steps.removeFirst();
             }
-            if (step instanceof MessageRange && !context.log().streams().reader().maySeek()) {
+            if (step instanceof MessageRange
+                    && !context.log().streams().reader().maySeek()) {
                 break;
             }
         }

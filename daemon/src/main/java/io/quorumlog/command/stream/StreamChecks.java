@@ -44,7 +44,8 @@ final class StreamChecks {
     }
 
     private static Outcome levelTooLow(final Request request, final CommandContext context) {
-        return context.fail(LevelMessages.tooLow(context.log().status(), request.command().name(), Level.STREAMS));
+        return context.fail(
+                LevelMessages.tooLow(context.log().status(), request.command().name(), Level.STREAMS));
     }
 
     /** Selects the stream that an argument names, and returns whether it exists. */

@@ -71,7 +71,8 @@ final class StreamRead implements ActiveCommand {
     private void adopt(final ReplyPlan newPlan) {
         final int bytes = newPlan.bytes() + (watch == null ? 0 : watch.bytes());
         if (!context.node().readMemory().resize(heldBytes, bytes)) {
-            context.replies().error("OOM too many reads of many streams are in progress; try again, or name fewer streams");
+            context.replies()
+                    .error("OOM too many reads of many streams are in progress; try again, or name fewer streams");
             end(State.OVER);
             return;
         }

@@ -62,7 +62,9 @@ public final class StreamWatch {
             } else if (Keyword.BLOCK.hasValueAt(request, at)) {
                 blockMs = Arguments.integer(request, at + 1);
                 if (blockMs < 0) {
-                    return blockMs == Arguments.NOT_AN_INTEGER ? "ERR timeout is not an integer or out of range" : "ERR timeout is negative";
+                    return blockMs == Arguments.NOT_AN_INTEGER
+                            ? "ERR timeout is not an integer or out of range"
+                            : "ERR timeout is negative";
                 }
             } else if (Keyword.COUNT.hasValueAt(request, at)) {
                 count = Arguments.integer(request, at + 1);
@@ -87,12 +89,16 @@ public final class StreamWatch {
         }
         for (int key = first; key < first + words / 2; key++) {
             final int at = key + words / 2;
-            final Start start = Arguments.is(request, at, '$') ? Start.AFTER_LAST : Arguments.is(request, at, '+') ? Start.AT_LAST : Start.AFTER_ID;
+            final Start start = Arguments.is(request, at, '$')
+                    ? Start.AFTER_LAST
+                    : Arguments.is(request, at, '+') ? Start.AT_LAST : Start.AFTER_ID;
             final StreamId after = new StreamId();
             if (Arguments.is(request, at, '>')) {
                 return "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.";
             }
-            final String error = start == Start.AFTER_ID && !Arguments.id(request, at, after) ? Arguments.INVALID_ID : Arguments.nameError(request, key);
+            final String error = start == Start.AFTER_ID && !Arguments.id(request, at, after)
+                    ? Arguments.INVALID_ID
+                    : Arguments.nameError(request, key);
             if (error != null) {
                 return error;
             }
@@ -139,7 +145,8 @@ public final class StreamWatch {
         final StreamTree tree = streams.tree();
         if (!isSettled && source.start() != Start.AFTER_ID) {
             // In an empty stream, + waits for any message, whatever the last ID is.
-            source.after().set(source.start() == Start.AFTER_LAST ? streams.row().lastId() : MessageRange.LOWEST);
+            source.after()
+                    .set(source.start() == Start.AFTER_LAST ? streams.row().lastId() : MessageRange.LOWEST);
         }
         if (!tree.hasAfter(source.after())) {
             return null;

@@ -55,19 +55,23 @@ final class TrimOptions {
     }
 
     /** What was wrong with the last option; null if nothing was. */
-    @Nullable String error() {
+    @Nullable
+    String error() {
         return error;
     }
 
     /** What is wrong with the combination of all options; null if nothing is. */
-    @Nullable String combinationError(final boolean isRequired) {
+    @Nullable
+    String combinationError(final boolean isRequired) {
         if (strategy == null && limit > 0) {
             return "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy";
         }
         if (strategy == null && isRequired) {
             return "ERR syntax error, XTRIM must be called with a trimming strategy";
         }
-        return limit >= 0 && !isApproximate ? "ERR syntax error, LIMIT cannot be used without the special ~ option" : null;
+        return limit >= 0 && !isApproximate
+                ? "ERR syntax error, LIMIT cannot be used without the special ~ option"
+                : null;
     }
 
     /** Whether {@link #excess} must wait for the next iteration, because it may read the disk. */

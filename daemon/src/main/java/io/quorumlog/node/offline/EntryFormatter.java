@@ -42,7 +42,9 @@ final class EntryFormatter {
         } else if (entry.kind() == RecordKind.MESSAGE) {
             final int fields = MessageEntry.fieldsOffset(entry);
             appendQuoted(entry, LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(entry));
-            line.append(' ').append(new StreamId().set(MessageEntry.ms(entry), MessageEntry.sequence(entry))).append(' ');
+            line.append(' ')
+                    .append(new StreamId().set(MessageEntry.ms(entry), MessageEntry.sequence(entry)))
+                    .append(' ');
             appendQuoted(entry, fields, entry.length() - fields);
         } else {
             appendQuoted(entry, LogRecord.HEADER_LENGTH, entry.payloadLength());

@@ -19,7 +19,8 @@ final class SurvivorBatch {
     /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
     static final long TERM_JUMP = 1_000_000;
 
-    static final int MAX_BYTES = 4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
+    static final int MAX_BYTES =
+            4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
 
     private SurvivorBatch() {}
 

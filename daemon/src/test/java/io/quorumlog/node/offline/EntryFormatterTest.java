@@ -37,7 +37,9 @@ final class EntryFormatterTest {
 
         assertEquals(
                 "7@1 1970-01-01T00:00:00Z message 32 \"ab\" 5-18446744073709551615 \"*0\\r\\n\"\n",
-                new EntryFormatter(10).of(LogFixture.record(RecordKind.MESSAGE, 7, 1, 0, payload.byteArray()), false).toString());
+                new EntryFormatter(10)
+                        .of(LogFixture.record(RecordKind.MESSAGE, 7, 1, 0, payload.byteArray()), false)
+                        .toString());
     }
 
     @Test

@@ -159,7 +159,12 @@ final class SurvivorTest {
 
     @Test
     void keepsStreamsButNotWriters() throws IOException {
-        write(Level.STREAMS).emptyCheckpoint().row((byte) 'w').row((byte) 'n').row(StreamRow.TYPE).close();
+        write(Level.STREAMS)
+                .emptyCheckpoint()
+                .row((byte) 'w')
+                .row((byte) 'n')
+                .row(StreamRow.TYPE)
+                .close();
 
         survive(SETTING);
 

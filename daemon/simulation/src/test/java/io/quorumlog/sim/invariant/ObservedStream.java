@@ -25,7 +25,8 @@ public record ObservedStream(String lastId, List<Message> messages) {
     /** Each message has one field, whose name is the MAXLEN of its XADD, and whose value is unique. */
     public record Message(String stream, String id, int maxLength, String value, long index) {
         static Message of(final ObservedEntry entry) {
-            final ByteBuffer payload = ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
+            final ByteBuffer payload =
+                    ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
             final String id = payload.getLong() + "-" + payload.getLong();
             final int nameLength = payload.getShort();
             final String rest = US_ASCII.decode(payload).toString();
@@ -45,11 +46,14 @@ public record ObservedStream(String lastId, List<Message> messages) {
         return messages.isEmpty() ? Long.MAX_VALUE : messages.get(0).index();
     }
 
-    static Map<String, ObservedStream> all(final SortedMap<byte[], byte[]> rows, final LongFunction<ObservedEntry> log) {
+    static Map<String, ObservedStream> all(
+            final SortedMap<byte[], byte[]> rows, final LongFunction<ObservedEntry> log) {
         final Map<String, ObservedStream> streams = new TreeMap<>();
         rows.forEach((key, value) -> {
             if (key[0] == 's') {
-                streams.put(new String(key, NAME_IN_KEY, key.length - NAME_IN_KEY, US_ASCII), of(ByteBuffer.wrap(value), rows, log));
+                streams.put(
+                        new String(key, NAME_IN_KEY, key.length - NAME_IN_KEY, US_ASCII),
+                        of(ByteBuffer.wrap(value), rows, log));
             }
         });
         return streams;
@@ -61,15 +65,23 @@ public record ObservedStream(String lastId, List<Message> messages) {
         Arrays.setAll(fields, unused -> next(row));
         final List<Long> indexes = new ArrayList<>();
         for (long level = fields[8]; level > 0; level--) {
-            final ByteBuffer key = ByteBuffer.allocate(10).order(LITTLE_ENDIAN).put((byte) 'i').putLong(fields[0]).put((byte) level);
+            final ByteBuffer key = ByteBuffer.allocate(10)
+                    .order(LITTLE_ENDIAN)
+                    .put((byte) 'i')
+                    .putLong(fields[0])
+                    .put((byte) level);
             flatten(ByteBuffer.wrap(rows.getOrDefault(key.array(), new byte[0])), log, indexes);
         }
         flatten(row, log, indexes);
-        final List<Message> live = indexes.stream().skip(fields[6]).map(index -> Message.of(log.apply(index))).toList();
+        final List<Message> live = indexes.stream()
+                .skip(fields[6])
+                .map(index -> Message.of(log.apply(index)))
+                .toList();
         return new ObservedStream(fields[1] + "-" + fields[2], live);
     }
 
-    private static void flatten(final ByteBuffer pointers, final LongFunction<ObservedEntry> log, final List<Long> indexes) {
+    private static void flatten(
+            final ByteBuffer pointers, final LongFunction<ObservedEntry> log, final List<Long> indexes) {
         long index = 0;
         while (pointers.hasRemaining()) {
             next(pointers);

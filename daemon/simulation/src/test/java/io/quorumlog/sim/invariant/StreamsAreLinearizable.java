@@ -49,7 +49,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     }
 
     /** Checks that a reply is true of one of the states since its request was sent. */
-    public void checkReply(final int since, final String name, final String what, final Predicate<ObservedStream> isTrue) {
+    public void checkReply(
+            final int since, final String name, final String what, final Predicate<ObservedStream> isTrue) {
         if (IntStream.rangeClosed(since, now()).noneMatch(state -> isTrue.test(stream(state, name)))) {
             throw broken(what + ", which was never true during the request; now " + stream(now(), name));
         }
@@ -105,7 +106,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         final ObservedStream before = stream(now() - 1, name);
         final ObservedStream actual = stream(now(), name);
         final List<Message> expected = new ArrayList<>(before.messages());
-        expected.removeIf(each -> !actual.messages().contains(each) && deletions.remove("XDEL " + name + " " + each.id()));
+        expected.removeIf(
+                each -> !actual.messages().contains(each) && deletions.remove("XDEL " + name + " " + each.id()));
         if (!actual.equals(new ObservedStream(before.lastId(), expected))) {
             throw broken("after " + entry + ", stream " + name + " is " + actual + " instead of " + before);
         }
@@ -115,7 +117,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     void onState(final ObservedMember member, final long firstIndex, final long baseIndex, final int level) {
         states.get(now()).forEach((name, stream) -> {
             if (stream.lowestIndex() <= baseIndex) {
-                throw broken(member + " lacks the entries up to " + baseIndex + ", but " + name + " needs " + stream.lowestIndex());
+                throw broken(member + " lacks the entries up to " + baseIndex + ", but " + name + " needs "
+                        + stream.lowestIndex());
             }
         });
     }
