@@ -15,6 +15,9 @@ final class ReplicaClient implements ReplyOutput {
 
     final ClientSession session;
 
+    /** Whether its replies may delay the deletion of files, which a node then reports without urgency. */
+    boolean mayHoldFiles;
+
     private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
@@ -118,7 +121,7 @@ final class ReplicaClient implements ReplyOutput {
 
     @Override
     public void cutOff(final boolean isUrgent) {
-        if (isUrgent || unreadLimit == Long.MAX_VALUE) {
+        if (isUrgent || !mayHoldFiles) {
             throw new AssertionError("a client was cut off");
         }
     }

@@ -74,6 +74,7 @@ class StreamModelTest {
     }
 
     private static void check(final List<Step> steps, final ReplicaClient client) {
+        client.mayHoldFiles = true; // Replies pause after a few disk reads, and files can be released meanwhile.
         assertEquals(
                 steps.stream().map(Step::reply).collect(Collectors.joining(" ")),
                 client.ask(steps.stream().map(Step::request).toArray(String[]::new)),

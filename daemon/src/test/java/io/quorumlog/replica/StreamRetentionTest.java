@@ -90,6 +90,7 @@ class StreamRetentionTest {
         final String whole = member.ask("XRANGE a - +");
         final ReplicaClient reader = member.connect();
 
+        reader.mayHoldFiles = true;
         reader.acceptUpTo(1);
         reader.send("XRANGE a - +");
         member.idle(1);
