@@ -633,7 +633,10 @@ class PeerLinksTest {
             return true;
         });
 
-        closed(new TestNode(2, first.asPeer())).awaitEvents("removed by 1");
+        final TestNode removed = closed(new TestNode(2, first.asPeer()));
+        know(removed, 3, 4);
+
+        removed.awaitEvents("removed by 1");
     }
 
     @Test

@@ -107,17 +107,17 @@ final class StartIT {
 
     /**
      * As Debian and Ubuntu write the machine's own name. On one machine that is right, and nothing is said. The other
-     * member is only looked up: the one with the lower id would dial.
+     * members are only looked up: those with the lower IDs would dial.
      */
     @ParameterizedTest
     @CsvSource({"192.0.2.1, true", "127.0.0.1, false"})
     void aHostThatOtherMachinesCannotReachIsNamed(final String other, final boolean isElsewhere) throws IOException {
         final Path hosts = Files.writeString(directory.resolve("hosts"), other + " node-1\n127.0.1.1 node-2\n");
         addJavaOption("-Djdk.net.hosts.file=" + hosts);
-        final String members =
-                "1=node-1:" + FreePorts.next() + ":" + FreePorts.next() + ",2=node-2:" + peerPort + ":" + clientPort;
+        final String members = "1=node-1:" + FreePorts.next() + ":" + FreePorts.next() + ",2=node-1:" + FreePorts.next()
+                + ":" + FreePorts.next() + ",3=node-2:" + peerPort + ":" + clientPort;
 
-        try (NodeProcess node = start(2, members)) {
+        try (NodeProcess node = start(3, members)) {
             ProcessCluster.untilTrue("the node to run", () -> node.output().contains(" role=pre-candidate "));
             if (isElsewhere) {
                 ProcessCluster.untilTrue("a warning", () -> !node.endLines().isEmpty());
