@@ -157,7 +157,9 @@ public final class PeerLink {
                 attempt.close(attempt.timeoutReason());
             }
         } else if (!targets.isEmpty()) {
-            if (nowNs - nextAttemptNs >= 0 && isProbing() && !links.peerHandshake().isClusterKnown()) {
+            if (nowNs - nextAttemptNs >= 0
+                    && isProbing()
+                    && !links.peerHandshake().isClusterKnown()) {
                 nextAttemptNs = nowNs + dialDelayNs(); // A node without data waits to be dialed.
             }
             if (!isResolving() && nowNs - nextAttemptNs >= 0) {
