@@ -8,11 +8,13 @@ import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ class RetentionTest {
     private long leapMs;
     private final FakeDisk disk = new FakeDisk();
     private final List<String> notices = new ArrayList<>();
+    private PeerDirectory directory;
     private PeerSettings peers;
     private final long[] firstIndexes = new long[20];
     private Raft raft;
@@ -88,7 +92,8 @@ class RetentionTest {
         final UnsafeBuffer identity = new UnsafeBuffer(0, 0);
         final ReplicaEnvironment nobody = new NoEnvironment(false, disk, notices);
         final ReplicaConfig config = config(retainBytes, retainMs, 1, 2, 3);
-        peers = new PeerSettings(config, log, config.newDirectory(), nobody);
+        directory = config.newDirectory();
+        peers = new PeerSettings(config, log, directory, nobody);
         retention = new Retention(config, log, nobody, peers, new TrimHistory(log, notices::add), nowNs);
         final Levels levels = new Levels(config(0, 0, 1), log, config(0, 0, 1).newDirectory(), peers, identity, nowNs);
         raft = new Raft(
@@ -188,6 +193,29 @@ class RetentionTest {
         final long first = firstAfter(2);
         assertTrue(first > 1 && first < firstIndexes()[6], "first " + first);
         assertEquals(List.of("trim from=1 to=" + (first - 1) + " cause=retain-bytes member=2 trims=1"), notices);
+    }
+
+    @Test
+    void settingsOfALearnerCountOnlyOnceItVotes() {
+        lead(1, 0, 8);
+        final MembersEntry.Member learner = new MembersEntry.Member(4, true, 0, "peer:4", "client:4");
+        final MembersEntry added = new MembersEntry(
+                        0,
+                        IntStream.of(1, 2, 3)
+                                .mapToObj(directory::configuredMember)
+                                .toList(),
+                        List.of())
+                .with(learner);
+
+        directory.onCommitted(Membership.of(added, 10));
+        peers.onMembership();
+        assertEquals(0, peers.unknownMember(), "a learner that never connects is not awaited");
+        greet(4, Retained.ALL);
+        assertEquals(1, peers.mostGenerous().bytes());
+
+        directory.onCommitted(Membership.of(added.with(learner.promoted()), 11));
+        peers.onMembership();
+        assertEquals(Retained.ALL, peers.mostGenerous());
     }
 
     @Test
