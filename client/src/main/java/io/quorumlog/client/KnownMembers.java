@@ -84,7 +84,7 @@ final class KnownMembers {
                 }
             }
         });
-        // A node that is about to join lists its contacts as learners. They are better than no list at all.
+        // A node that is about to join may list no voter. That is still better than no list at all.
         boolean hasVoters = listedLearners.size() < listed.size();
         if (listed.isEmpty() || !hasVoters && !members.isEmpty()) {
             return false;

@@ -26,6 +26,8 @@
  * {@code WriteTracker}</td></tr>
  * <tr><td>3.10 leadership transfer</td><td>{@code LeadershipTransfer}, {@code Follower.onTimeoutNow},
  * {@code PreCandidate}</td></tr>
+ * <tr><td>4.1 membership changes, 4.2.1 catching up new members</td><td>{@code MembershipRules}, {@code MemberSlots},
+ * {@code Progress.isUpToDate}</td></tr>
  * <tr><td>6.2 check-quorum, 4.2.3 leader stickiness</td><td>{@code ProgressTracker.hearsMajority},
  * {@code Raft.hearsLeader}</td></tr>
  * <tr><td>6.4 ReadIndex, no-op of a new leader</td><td>{@code ReadIndex}, {@code Leader.begin}</td></tr>
