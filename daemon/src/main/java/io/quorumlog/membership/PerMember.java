@@ -36,6 +36,10 @@ public final class PerMember<T> {
         items.removeIf(item -> isGone.test(item.id(), item.value()));
     }
 
+    public void clear() {
+        items.clear();
+    }
+
     public int size() {
         return items.size();
     }

@@ -120,6 +120,11 @@ public final class Membership {
         return Arrays.stream(voters);
     }
 
+    /** Returns the learners' IDs in ascending order. Allocates. */
+    public IntStream learnerIds() {
+        return ids().filter(id -> !isVoter(id));
+    }
+
     @Override
     public boolean equals(final Object other) {
         return other instanceof Membership that

@@ -109,9 +109,7 @@ final class DiskPressure {
 
     /** Only a leader receives reports, so those of an earlier term of office are stale. */
     void forgetReports() {
-        while (reports.size() > 0) {
-            reports.remove(reports.id(0));
-        }
+        reports.clear();
     }
 
     boolean isAnyNearlyFull() {

@@ -65,10 +65,15 @@ public final class MemberEvents {
 
     void onMembership(final Membership members) {
         if (members.isChanged()) {
-            note("members index=" + members.index() + " voters=" + list(members.voterIds()) + " learners="
-                    + list(members.ids().filter(id -> !members.isVoter(id))));
+            note(membersText(members));
         }
         surroundings.onMembership(members);
+    }
+
+    /** Describes a membership change, for EVENTS and the node's log. */
+    public static String membersText(final Membership members) {
+        return "members index=" + members.index() + " voters=" + list(members.voterIds()) + " learners="
+                + list(members.learnerIds());
     }
 
     private static String list(final IntStream ids) {

@@ -85,7 +85,7 @@ final class TraceLines {
         }
         final List<Integer> removed =
                 membership.isChanged() ? membership.entry().removed() : List.of();
-        field("learners", membership.ids().filter(id -> !membership.isVoter(id)).toArray());
+        field("learners", membership.learnerIds().toArray());
         field("removed", removed.stream().mapToInt(Integer::intValue).toArray());
         return field("membersIndex", membership.index());
     }

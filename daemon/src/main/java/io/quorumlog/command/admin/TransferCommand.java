@@ -1,5 +1,6 @@
 package io.quorumlog.command.admin;
 
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
@@ -9,8 +10,6 @@ import io.quorumlog.command.ReplicatedLog;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
 public final class TransferCommand implements ActiveCommand {
-    private static final int MAX_MEMBER_ID = 65_535;
-
     private final CommandContext context;
     private final int target;
     private final long deadlineNs;
@@ -25,8 +24,8 @@ public final class TransferCommand implements ActiveCommand {
     public static Outcome transfer(final Request request, final CommandContext context) {
         final ReplicatedLog log = context.log();
         final long member = request.argumentAsLong(1);
-        if (member < 1 || member > MAX_MEMBER_ID) {
-            return context.fail(Errors.notInRange("id", request, 1, 1, MAX_MEMBER_ID));
+        if (member < 1 || member > MembersEntry.MAX_ID) {
+            return context.fail(Errors.notInRange("id", request, 1, 1, MembersEntry.MAX_ID));
         }
         if (!log.isLeader()) {
             context.replies().notLeader(log);

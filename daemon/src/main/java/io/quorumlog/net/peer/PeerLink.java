@@ -164,9 +164,7 @@ public final class PeerLink {
             }
             if (!isResolving() && nowNs - nextAttemptNs >= 0) {
                 // A plaintext retry goes to the address at which TLS failed.
-                target = isPlainDue
-                        ? target
-                        : targets.get(((target == null ? 0 : targets.indexOf(target) + 1)) % targets.size());
+                target = isPlainDue ? target : nextTarget();
                 attempts++;
                 attemptBeganNs = nowNs;
                 target.lookup().begin(nowNs);
@@ -175,6 +173,11 @@ public final class PeerLink {
                 dial(target.lookup().take(), nowNs);
             }
         }
+    }
+
+    private Target nextTarget() {
+        final int previous = target == null ? -1 : targets.indexOf(target);
+        return targets.get((previous + 1) % targets.size());
     }
 
     private boolean isResolving() {

@@ -17,7 +17,7 @@ public final class ClusterSpec implements MemberAddresses {
     /** More members would only slow down commits; nine members tolerate four failures. */
     public static final int MAX_MEMBERS = 9;
     /** Member IDs are encoded in 16 bits. */
-    static final int MAX_ID = 65_535;
+    static final int MAX_ID = MembersEntry.MAX_ID;
 
     static final int MAX_PORT = 65_535;
     private static final String FORM =

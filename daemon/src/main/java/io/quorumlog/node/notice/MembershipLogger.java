@@ -2,8 +2,7 @@ package io.quorumlog.node.notice;
 
 import io.quorumlog.node.config.ClusterSpec;
 import io.quorumlog.raft.Membership;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import io.quorumlog.replica.MemberEvents;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,11 +31,7 @@ public final class MembershipLogger {
             return; // These are only the contacts from the setting.
         }
         if (members.isChanged()) {
-            LOG.info(
-                    "members index={} voters={} learners={}",
-                    members.index(),
-                    list(members.voterIds()),
-                    list(members.ids().filter(id -> !members.isVoter(id))));
+            LOG.info(MemberEvents.membersText(members));
         }
         if (members.voters() == 2 && !hasTwoVoters) {
             LOG.warn("this cluster has two voters, so it tolerates no failure: it stops if either one is down; add a"
@@ -60,9 +55,5 @@ public final class MembershipLogger {
                     isListCurrent ? "" : "; if an address in that list is out of date, correct it with ADD");
         }
         advisedSetting = current;
-    }
-
-    private static String list(final IntStream ids) {
-        return ids.mapToObj(Integer::toString).collect(Collectors.joining(","));
     }
 }
