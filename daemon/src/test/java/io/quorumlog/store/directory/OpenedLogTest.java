@@ -99,16 +99,23 @@ class OpenedLogTest {
     void whatMayNotHaveBeenFlushedIsFlushedByAStart() throws IOException, InterruptedException {
         PageCache.assumeVisible(directory);
         final int files;
+        final long end;
         try (OpenedLog opened = open()) {
             final ReplicaLog log = log(opened);
             log.persistHardState(1, 2, false);
             append(log, 140_000);
             appendToEndOfPage(log, opened.records().space());
             files = opened.records().currentFile();
+            end = opened.records().space().end();
         }
 
         open().close();
 
+        // The page after the records is dirty, and would be evicted only if its writeback happened to be quick.
+        try (RandomAccessFile newest = new RandomAccessFile(
+                directory.resolve(FileCycle.fileName(files)).toFile(), "rw")) {
+            newest.setLength(end);
+        }
         assertTrue(files > 5, files + " files");
         for (int file = 1; file <= files; file++) {
             final Path path = directory.resolve(FileCycle.fileName(file));
