@@ -1,5 +1,6 @@
 package io.quorumlog.command;
 
+import io.quorumlog.codec.server.RespLimits;
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
@@ -63,6 +64,11 @@ public final class Errors {
         final String refusal = auth.refusal(command, request.argumentCount());
         if (refusal != null) {
             return refusal;
+        }
+        if (request.argumentCount() > RespLimits.MAX_ARGUMENTS) {
+            return "ERR this '" + command.lowerCaseName() + "' request of " + request.argumentCount()
+                    + " words is too large; the limits are " + RespLimits.MAX_STREAM_ARGUMENTS + " words and "
+                    + maxRequestBytes + " bytes";
         }
         if (command == Command.XADD) {
             return "TOOBIG a message of " + argumentBytes(request) + " bytes exceeds max-entry-bytes=" + maxEntryBytes;

@@ -125,7 +125,7 @@ final class RequestFuzzTest {
 
     private void look(final Request request) {
         digest.add(request.isInline() ? 3 : 4);
-        if (request.argumentCount() < 1 || request.argumentCount() > RespLimits.MAX_ARGUMENTS) {
+        if (request.argumentCount() < 1 || request.argumentCount() > RespLimits.MAX_STREAM_ARGUMENTS) {
             throw new AssertionError(request.argumentCount() + " arguments");
         }
         for (int i = 0; i < request.argumentCount(); i++) {
@@ -137,7 +137,7 @@ final class RequestFuzzTest {
     private void lookAtLengths(final Request request) {
         digest.add(request.isInline() ? 5 : 6);
         digest.add(request.buffer(), request.argumentOffset(0), request.argumentLength(0));
-        for (int i = 1; i < request.argumentCount(); i++) {
+        for (int i = 1; i < Math.min(request.argumentCount(), RespLimits.MAX_ARGUMENTS); i++) {
             digest.add(request.argumentLength(i));
         }
     }

@@ -16,9 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link RequestParser} and borrowed: valid until the next call of {@link RequestParser#parse}, and only while the
  * buffer's bytes stay where they are. An argument that is needed longer must be copied.
  *
- * <p>After {@link RequestParser.Result#OVERSIZE} only argument 0, the count and the lengths are meaningful: the other
- * bytes may have been thrown away. Allocates only in {@link #echo} and
- * {@link #argumentBytes}.
+ * <p>After {@link RequestParser.Result#OVERSIZE} only argument 0, the count and the first
+ * {@link RespLimits#MAX_ARGUMENTS} lengths are meaningful: the other bytes may have been thrown away. Allocates only in
+ * {@link #echo} and {@link #argumentBytes}.
  */
 public final class Request {
     /** What {@link #argumentAsLong} returns for anything but plain decimal digits in range. */
@@ -34,6 +34,7 @@ public final class Request {
     private Command knownCommand; // null unless the parser has recognized it
     private int[] offsets = new int[FEW_ARGUMENTS]; // relative to start: the bytes may move between two calls of parse
     private int[] lengths = new int[FEW_ARGUMENTS];
+    private LaterArguments later; // null until a request has that many
 
     Request() {}
 
@@ -51,7 +52,7 @@ public final class Request {
         return request;
     }
 
-    /** How many arguments, the command word counted: 1 to {@link RespLimits#MAX_ARGUMENTS}. */
+    /** How many arguments, the command word counted: at least 1. */
     public int argumentCount() {
         return argumentCount;
     }
@@ -65,12 +66,12 @@ public final class Request {
 
     /** Where argument {@code i} begins in {@link #buffer()}. */
     public int argumentOffset(int i) {
-        return start + offsets[checked(i)];
+        return start + (checked(i) < MAX_ARGUMENTS ? offsets[i] : later.select(i, buffer, start).offset());
     }
 
     /** Length of argument {@code i} in bytes. */
     public int argumentLength(int i) {
-        return lengths[checked(i)];
+        return checked(i) < MAX_ARGUMENTS ? lengths[i] : later.select(i, buffer, start).length();
     }
 
     /** The buffer that holds the arguments. */
@@ -96,6 +97,15 @@ public final class Request {
     /** The command that the first word names; null if it is unknown. */
     public Command command() {
         return knownCommand != null ? knownCommand : Command.find(buffer, argumentOffset(0), argumentLength(0));
+    }
+
+    /** Whether it has more arguments than any command but a stream command may have. */
+    boolean hasTooManyArguments() {
+        if (argumentCount <= MAX_ARGUMENTS) {
+            return false;
+        }
+        Command command = command();
+        return command == null || !command.is(CommandFlag.AS_IN_REDIS);
     }
 
     boolean echoesText() {
@@ -246,7 +256,12 @@ public final class Request {
     }
 
     void add(int relativeOffset, int length) {
-        if (argumentCount == offsets.length) {
+        if (argumentCount >= offsets.length) {
+            if (argumentCount >= MAX_ARGUMENTS) {
+                later = later == null ? new LaterArguments() : later;
+                later.add(argumentCount++, relativeOffset, length);
+                return;
+            }
             int capacity = Math.min(2 * argumentCount, MAX_ARGUMENTS);
             offsets = Arrays.copyOf(offsets, capacity);
             lengths = Arrays.copyOf(lengths, capacity);

@@ -1,13 +1,14 @@
 package io.quorumlog.codec.server;
 
 import static io.quorumlog.codec.server.RespLimits.LONG_TEXT_BYTES;
-import static io.quorumlog.codec.server.RespLimits.MAX_ARGUMENTS;
 import static io.quorumlog.codec.server.RespLimits.MAX_BULK_BYTES;
 import static io.quorumlog.codec.server.RespLimits.MAX_BULK_FRAME_BYTES;
 import static io.quorumlog.codec.server.RespLimits.MAX_ECHO_BYTES;
 import static io.quorumlog.codec.server.RespLimits.MAX_INLINE_BYTES;
 import static io.quorumlog.codec.server.RespLimits.MAX_OVERHEAD_BYTES;
+import static io.quorumlog.codec.server.RespLimits.MAX_SKIPPED_ARGUMENTS;
 import static io.quorumlog.codec.server.RespLimits.MAX_SKIPPED_BYTES;
+import static io.quorumlog.codec.server.RespLimits.MAX_STREAM_ARGUMENTS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -118,6 +119,7 @@ public final class RequestParser {
 
     private static final short CR_LF = '\r' | '\n' << Byte.SIZE;
 
+    private static final String INVALID_COUNT = "invalid multibulk length";
     private static final String TLS_REFUSAL = "TLS is not enabled on this connection";
     private static final byte TLS_HANDSHAKE = 0x16;
     private static final byte TLS_MAJOR_VERSION = 3;
@@ -197,7 +199,7 @@ public final class RequestParser {
                 case INLINE -> {
                     return parseLine(buffer, offset, index, limit);
                 }
-                case ARRAY_LENGTH -> index = digit(buffer.getByte(index), MAX_ARGUMENTS, State.ARRAY_LF, index);
+                case ARRAY_LENGTH -> index = digit(buffer.getByte(index), MAX_SKIPPED_ARGUMENTS, State.ARRAY_LF, index);
                 case ARRAY_LF -> index = arrayBegins(buffer.getByte(index), index);
                 case BULK_TYPE -> {
                     index = shortBulks(buffer, offset, index, limit);
@@ -379,9 +381,7 @@ public final class RequestParser {
     }
 
     private String invalidLength() {
-        return state == State.ARRAY_LENGTH || state == State.ARRAY_LF
-                ? "invalid multibulk length"
-                : "invalid bulk length";
+        return state == State.ARRAY_LENGTH || state == State.ARRAY_LF ? INVALID_COUNT : "invalid bulk length";
     }
 
     private int arrayBegins(byte b, int index) {
@@ -389,6 +389,7 @@ public final class RequestParser {
             return fail(invalidLength(), index);
         }
         argumentsLeft = number;
+        skipping = number > MAX_STREAM_ARGUMENTS;
         state = argumentsLeft == 0 ? State.DONE : State.BULK_TYPE;
         return index + 1;
     }
@@ -510,10 +511,14 @@ public final class RequestParser {
         }
         if (skipping) {
             request.keepOnlyCommand(keptCommand, keptCommandLength);
-            return done(Result.OVERSIZE, length);
+        } else {
+            request.wrap(buffer, offset);
         }
-        request.wrap(buffer, offset);
-        return done(payloadExceedsLimit() ? Result.OVERSIZE : Result.REQUEST, length);
+        if (request.hasTooManyArguments()) {
+            fail(INVALID_COUNT, offset);
+            return failure;
+        }
+        return done(skipping || payloadExceedsLimit() ? Result.OVERSIZE : Result.REQUEST, length);
     }
 
     private boolean payloadExceedsLimit() {

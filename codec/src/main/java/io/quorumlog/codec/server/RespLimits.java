@@ -6,10 +6,14 @@ public final class RespLimits {
     public static final int MAX_INLINE_BYTES = 64 * 1024;
 
     /**
-     * Most arguments of a request, the command word counted. No command takes more than a handful; what is left is room
-     * for client libraries' {@code COMMAND DOCS …}.
+     * Most arguments of a request, the command word counted, except for stream commands. Few take more than a handful; the
+     * rest is room for client libraries' {@code COMMAND DOCS …}.
      */
     public static final int MAX_ARGUMENTS = 1024;
+    /** The same for a stream command that is sent as an array. Checking that many IDs or keys takes a few milliseconds. */
+    public static final int MAX_STREAM_ARGUMENTS = 16 * 1024;
+    /** Most arguments of a stream command that is skipped while the connection stays open. */
+    public static final int MAX_SKIPPED_ARGUMENTS = 1024 * 1024;
 
     /**
      * Longest bulk string in bytes that is skipped while the connection stays open. A greater length comes from a
