@@ -31,6 +31,7 @@ public final class CommandContext {
     private boolean wasRedirected;
     private boolean isRetry;
     private long firstSeenNs;
+    private long waitsAgainNs = Long.MIN_VALUE;
 
     public CommandContext(
             final NodeContext node,
@@ -122,6 +123,18 @@ public final class CommandContext {
             wasRedirected = true;
         }
         return turn;
+    }
+
+    /** The same, but first waits for an election, because frameworks may stop for good at an error. */
+    public Outcome redirectAfterElection() {
+        if (log.reachableLeaderId() == 0 && log.nowNs() >= waitsAgainNs) {
+            if (log.nowNs() < leaderDeadlineNs()) {
+                return Outcome.AFTER_ELECTION;
+            }
+            // The rest of a pipeline must not wait as long again for each request.
+            waitsAgainNs = log.nowNs() + log.uncertainAfterNs();
+        }
+        return redirect();
     }
 
     /** Whether {@link #redirect} has answered since the last call. */

@@ -35,6 +35,9 @@ public interface ReplicatedLog {
 
     Streams streams();
 
+    /** How long a disk has been too full for new messages of streams; negative if none is. */
+    long diskFullForNs();
+
     /** Tries to change the members. Only for a leader. */
     ChangeResult changeMembers(ChangeRequest request);
 

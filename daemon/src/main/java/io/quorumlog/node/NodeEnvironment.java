@@ -114,8 +114,9 @@ record NodeEnvironment(
 
     @Override
     public void onTableLost() {
-        LOG.error("all writers are forgotten, because this log was cut off before the end of their last checkpoint."
-                + " Named writers restart at sequence number 0, so check the log before you resume them");
+        LOG.error("all writers are forgotten and all streams are lost, because this log was cut off before the end of"
+                + " their last checkpoint. Named writers restart at sequence number 0, so check the log before you resume"
+                + " them. --dump shows the messages that remain on disk");
     }
 
     @Override

@@ -121,6 +121,11 @@ final class DiskPressure {
         return isNearlyFull();
     }
 
+    /** Whether new messages could fill a disk, after which no command could remove the ones that keep its files. */
+    boolean isFullForStreams() {
+        return isNearlyFull() && disk.freeBytes() < LAST_MOMENT_BYTES || isAnyNearlyFull() && log.isKeptForStreams();
+    }
+
     /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */
     int memberBelowFreeBytes() {
         return limits.freeBytes() > 0 ? requester(report -> report.belowFreeBytesAt, isBelowFreeBytes()) : 0;

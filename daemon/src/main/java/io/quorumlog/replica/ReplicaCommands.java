@@ -103,6 +103,11 @@ final class ReplicaCommands implements ReplicatedLog {
         return streams;
     }
 
+    @Override
+    public long diskFullForNs() {
+        return retention.diskFullForNs(nowNs);
+    }
+
     private long answerOf(final long proposed) {
         if (proposed != Raft.NOT_ACCEPTED) {
             return proposed;

@@ -50,6 +50,8 @@ final class Retention {
     private long cleanupNs;
     private long fullDiskDeadlineNs;
     private long watchedFirstIndex;
+    private boolean isFullForStreams;
+    private long hadSpaceNs;
 
     Retention(
             final ReplicaConfig config,
@@ -101,7 +103,12 @@ final class Retention {
                 && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
     }
 
-    /** When {@link #onTurn} is due at the latest, however long the heartbeat interval is. */
+    /** See {@link io.quorumlog.command.ReplicatedLog#diskFullForNs}. */
+    long diskFullForNs(final long nowNs) {
+        return isFullForStreams ? nowNs - hadSpaceNs : -1;
+    }
+
+    /** When {@link #onIteration} is due at the latest, however long the heartbeat interval is. */
     long deadlineNs() {
         return expiry.isSearching() ? nextCheckNs : nextCheckNs + IDLE_NS;
     }
@@ -124,6 +131,8 @@ final class Retention {
         }
         updateLimits(nowNs);
         watchFullDisk(raft, nowNs);
+        hadSpaceNs = isFullForStreams ? hadSpaceNs : nowNs;
+        isFullForStreams = disks.isFullForStreams();
         if (log.level() >= Level.RETENTION) {
             prepareFiles(wallMs);
             if (raft.role() == RoleKind.LEADER) {

@@ -26,6 +26,7 @@ final class SingleMember {
 
     final MemoryRecordStream stream;
     final FakeDisk disk = new FakeDisk();
+    final List<String> notices = new ArrayList<>();
     ReplicaLog log;
     Replica replica;
     /** A connection that is opened at each start. */
@@ -33,6 +34,8 @@ final class SingleMember {
 
     int maxLevel;
     int unreadFiles;
+
+    long clockJumpMs;
 
     private final TableLimits limits;
     private final List<ReplicaClient> clients = new ArrayList<>();
@@ -70,7 +73,7 @@ final class SingleMember {
                 7,
                 "test",
                 "fsync");
-        final NoEnvironment environment = new NoEnvironment(true, disk, new ArrayList<>(), limits);
+        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
         clients.clear();
         idle(1);
@@ -117,7 +120,7 @@ final class SingleMember {
     }
 
     long wallMs() {
-        return 1_700_000_000_000L + nowNs / MS;
+        return 1_700_000_000_000L + clockJumpMs + nowNs / MS;
     }
 
     void idle(final int seconds) {

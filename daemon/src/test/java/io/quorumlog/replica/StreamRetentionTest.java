@@ -173,4 +173,50 @@ class StreamRetentionTest {
         assertTrue(wasEarly[0]);
         assertEquals("*1 " + message("2-0", "new"), wiped.ask("XRANGE a - +"));
     }
+
+    @Test
+    void nearlyFullDiskRefusesMessagesUntilThoseThatKeepItsFilesAreRemoved() {
+        addBetweenFiles("XADD a 1 f v");
+        member.disk.free = 500 << 20;
+        member.idle(1);
+        assertEquals("$3 1-0", member.ask("XADD b MAXLEN 0 1 f v"));
+
+        trimAll();
+        member.assertError("OOM a member's disk is nearly full", "XADD b 2 f v");
+        assertTrue(member.notices.stream().anyMatch(line -> line.contains("holds a live message")));
+        member.number(FILLER);
+
+        assertEquals(1, member.number("XTRIM a MAXLEN 0"));
+        member.idle(3);
+        assertEquals("$3 2-0", member.ask("XADD b 2 f v"));
+    }
+
+    @Test
+    void messageWaitsForSpaceAtTheEndOfTheDisk() {
+        member.disk.free = 100 << 20;
+        member.idle(1);
+        member.client.send("XADD a 1 f v");
+        member.idle(1);
+        assertEquals("", member.client.replies());
+
+        member.disk.low(false);
+        member.client.await();
+        assertEquals("$3 1-0", member.client.replies());
+
+        member.disk.free = 100 << 20;
+        member.idle(1);
+        member.assertError("OOM a member's disk is nearly full", "XADD a 2 f v");
+        assertEquals(1, member.number("DEL a"));
+    }
+
+    @Test
+    void expiryPausesForAnHourAfterAClockJump() {
+        member.ask("XADD a 1 f v", "EXPIRE a 86400");
+        member.clockJumpMs = 2 * 86_400_000;
+        assertEquals(1, member.number("XLEN a"));
+        member.idle(3590);
+        assertEquals(1, member.number("DBSIZE"));
+        member.idle(15);
+        assertEquals(0, member.number("DBSIZE"));
+    }
 }

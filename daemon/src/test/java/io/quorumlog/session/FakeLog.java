@@ -461,6 +461,11 @@ class FakeLog implements ReplicatedLog {
 
     /** Streams are tested with real replicas. Here there are none. */
     @Override
+    public long diskFullForNs() {
+        return -1;
+    }
+
+    @Override
     public Streams streams() {
         final ReplicaLog empty = new LogFixture(1024).log;
         return new Streams(empty, new ReplicatedTable(empty, TableLimits.DEFAULT), null, 1024);

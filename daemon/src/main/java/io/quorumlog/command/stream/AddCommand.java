@@ -42,7 +42,7 @@ public final class AddCommand {
         if (error != null) {
             return context.fail(error);
         }
-        final Outcome refusal = StreamChecks.write(request, context);
+        final Outcome refusal = StreamChecks.add(request, context);
         return refusal != null ? refusal : command.run(request, context);
     }
 

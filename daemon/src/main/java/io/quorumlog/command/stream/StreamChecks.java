@@ -15,13 +15,16 @@ final class StreamChecks {
     /** How often a request checks whether the table has been loaded. */
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    /** Long enough for retention to find the oldest live message and to delete files. */
+    private static final long DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+
     private StreamChecks() {}
 
     /** Checks that this node can decide a change now, and queue its reply. */
     static @Nullable Outcome write(final Request request, final CommandContext context) {
         final ReplicatedLog log = context.log();
         if (!log.isLeader()) {
-            return context.redirect();
+            return context.redirectAfterElection();
         }
         if (log.level() < Level.STREAMS) {
             return log.knowsWhatIsCommitted() ? levelTooLow(request, context) : Outcome.AFTER_FIRST_COMMIT;
@@ -30,6 +33,19 @@ final class StreamChecks {
             return Outcome.AFTER_FREE_SLOT;
         }
         return log.streams().isReady() ? null : context.retryIn(POLL_NS);
+    }
+
+    /** Like {@link #write}, and keeps the last of the disk space for the commands that remove messages. */
+    static @Nullable Outcome add(final Request request, final CommandContext context) {
+        final Outcome refusal = write(request, context);
+        final long fullNs = context.log().diskFullForNs();
+        if (refusal != null || fullNs < 0) {
+            return refusal;
+        }
+        return fullNs < DISK_WAIT_NS
+                ? context.retryIn(POLL_NS)
+                : context.fail("OOM a member's disk is nearly full; free some space, or remove old messages with XTRIM or"
+                        + " DEL and set retain-bytes");
     }
 
     /** Checks that this node's table has all changes that were committed before the request. */

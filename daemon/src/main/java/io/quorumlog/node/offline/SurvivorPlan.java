@@ -1,5 +1,6 @@
 package io.quorumlog.node.offline;
 
+import io.quorumlog.codec.record.Level;
 import static io.quorumlog.node.offline.OfflineTask.line;
 
 import io.quorumlog.codec.record.MembersEntry;
@@ -186,6 +187,9 @@ final class SurvivorPlan {
                     "unconfirmed",
                     "entries " + (survey.commitIndex() + 1) + " to " + lastIndex + " become committed, although they"
                             + " may never have been acknowledged, or were replaced on other members");
+        }
+        if (survey.damage() != null && survey.level() >= Level.STREAMS) {
+            line(output, "streams", "all streams are lost if retention has deleted files since entry " + lastIndex);
         }
         line(output, "writers", "all exactly-once writers are ended");
     }

@@ -1,0 +1,69 @@
+package io.quorumlog.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.ScriptedCluster.Member;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Stream commands that are very long, or arrive during an election. */
+class StreamRequestTest {
+    private static String words(final int count, final String prefix) {
+        return IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void commandsTakeThousandsOfWords() {
+        final SingleMember member = new SingleMember(4 << 20, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 32));
+
+        assertEquals("$3 1-0", member.ask("XADD a 1 " + words(16_380, "f")));
+        assertTrue(member.ask("XRANGE a - +").endsWith("$6 f16379 $6 f16380"));
+        assertEquals("$6 1999-0 $6 1999-0", member.ask("XADD b 1999 f v", "XADD k1999 1999 f v"));
+        assertEquals(1, member.number("XDEL b " + words(2000, "")));
+        assertEquals(1, member.number("EXISTS " + words(2000, "k")));
+        assertTrue(member.ask("XREAD STREAMS " + words(2000, "k") + " 0".repeat(2000)).contains("k1999"));
+        assertEquals(1, member.number("DEL " + words(2000, "k")));
+
+        member.assertError("ERR this 'xdel' request of 16385 words is too large", "XDEL a " + words(16_383, ""));
+        member.assertError("ERR this 'xadd' request of 2003 words", "XADD a 2 " + words(2000, "x".repeat(1000)));
+        assertEquals(1, member.number("XLEN a"));
+    }
+
+    @Test
+    void writeWaitsForAnElection() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final List<Member> followers = cluster.except(cluster.leader(cluster.members));
+        followers.forEach(cluster::cutOff);
+        cluster.run(2000);
+
+        followers.forEach(each -> each.client.send("XADD a 1 f v"));
+        cluster.run(10);
+        cluster.connect(followers);
+        followers.forEach(each -> each.client.await());
+
+        final Member leader = cluster.leader(followers);
+        for (final Member each : followers) {
+            assertEquals(
+                    each == leader ? "$3 1-0" : "-NOTLEADER " + leader.id + " client:" + leader.id,
+                    each.client.replies());
+        }
+    }
+
+    @Test
+    void pipelineWaitsOnlyOnceForAnElectionThatFails() {
+        final ScriptedCluster cluster = new ScriptedCluster(3);
+        final Member alone = cluster.except(cluster.leader(cluster.members)).get(0);
+        cluster.cutOff(alone);
+        cluster.run(2000);
+
+        alone.client.send(Collections.nCopies(50, "XADD a * f v").toArray(String[]::new));
+        cluster.run(500);
+        assertEquals("", alone.client.replies());
+        cluster.run(2000);
+        assertEquals(51, alone.client.replies().split("-NOLEADER", -1).length);
+    }
+}
