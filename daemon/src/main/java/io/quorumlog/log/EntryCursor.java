@@ -8,6 +8,7 @@ import io.quorumlog.log.format.RecordStream;
  */
 public final class EntryCursor {
     private long index;
+    private long passedBytes;
     /** Position of the entry before {@link #index}, or {@link RecordStream#NONE} if a search is needed. */
     private long position = RecordStream.NONE;
     /** The {@link EntryIndex} generation in which the position was found. Truncation invalidates the position. */
@@ -52,5 +53,14 @@ public final class EntryCursor {
     @Override
     public String toString() {
         return "before " + index;
+    }
+
+    /** How many bytes of other entries the searches for client entries have read with this cursor, in total. */
+    public long passedBytes() {
+        return passedBytes;
+    }
+
+    void addPassed(final long bytes) {
+        passedBytes += bytes;
     }
 }

@@ -38,6 +38,7 @@ public final class LogReader {
     private final FileStateRecord snapshot = new FileStateRecord();
     private final ClientEntrySearch clients;
     private int copiedBytes;
+    private long verifiedBytes;
 
     LogReader(final RecordStream stream, final LogState state) {
         this.stream = stream;
@@ -187,6 +188,7 @@ public final class LogReader {
             if (view.kind() == RecordKind.CLIENT) {
                 return true;
             }
+            cursor.addPassed(record.capacity());
         }
         return false;
     }
@@ -210,16 +212,24 @@ public final class LogReader {
             if (client) {
                 return true;
             }
+            cursor.addPassed(record.capacity());
         }
         return false;
     }
 
     /** Jumps over a long stretch without client entries. Returns whether the cursor is still within the limit. */
     private boolean passOthers(final EntryCursor cursor, final long limit, final int passed) {
-        if (passed == MAX_PASSED_ENTRIES && cursor.index() <= limit) {
+        if (cursor.index() <= limit && (passed == MAX_PASSED_ENTRIES || (passed > 0 && isAfterLastClient(cursor)))) {
+            final long before = verifiedBytes;
             cursor.seek(Math.min(clients.nextAtLeast(cursor.index()), limit + 1));
+            cursor.addPassed(verifiedBytes - before);
         }
         return cursor.index() <= limit;
+    }
+
+    /** Spares the tails at the end of the log the reading of every message. */
+    private boolean isAfterLastClient(final EntryCursor cursor) {
+        return state.hasTable() && clients.lastAtMost(state.lastIndex()) < cursor.index();
     }
 
     /**
@@ -303,6 +313,7 @@ public final class LogReader {
 
     private LogRecord verified(final long position, final long index) {
         stream.wrap(position, record);
+        verifiedBytes += record.capacity();
         if (!view.wrap(record, 0, record.capacity()).isIntact(crc)) {
             throw EntryIndex.damaged(stream, position, index, "its checksum is wrong");
         }

@@ -438,6 +438,11 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
+    public long diskFullForNs() {
+        return -1;
+    }
+
+    @Override
     public Streams streams() {
         throw new UnsupportedOperationException();
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.table.TableLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -65,5 +66,26 @@ class StreamRequestTest {
         assertEquals("", alone.client.replies());
         cluster.run(2000);
         assertEquals(51, alone.client.replies().split("-NOLEADER", -1).length);
+    }
+
+    @Test
+    void plainReadsPassOnlyAFewMegabytesOfMessagesPerIteration() {
+        final SingleMember member = new SingleMember(16 << 20, TableLimits.DEFAULT);
+        final String message = "XADD a MAXLEN 1 * f " + "x".repeat(500_000);
+        for (int i = 0; i < 20; i++) {
+            member.ask("APPEND plain", message, message);
+        }
+
+        assertEquals("*6", member.ask("READ 0").split(" ", -1)[0]);
+
+        member.client.send("TAIL 0");
+        int entries = 0;
+        for (int iteration = 0; iteration < 4; iteration++) {
+            member.iterate();
+            final int sent = member.client.replies().split("plain", -1).length - 1;
+            assertTrue(sent <= 12, sent + " entries");
+            entries += sent;
+        }
+        assertEquals(20, entries);
     }
 }

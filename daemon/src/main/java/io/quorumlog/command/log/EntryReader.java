@@ -29,6 +29,9 @@ final class EntryReader {
      */
     static final long MAX_READ_REPLY_BYTES = MAX_READ_PAYLOAD_BYTES + 256 * 1024;
 
+    /** Most bytes of other entries, such as messages, that one step passes, because that holds up the event loop. */
+    private static final long MAX_PASSED_BYTES = 4 * 1024 * 1024;
+
     private static final int ENTRY_VALUES = 4;
     private static final int MESSAGE_VALUES = 6;
     private static final int CR_LF_LENGTH = 2;
@@ -47,6 +50,7 @@ final class EntryReader {
     private int openDone; // bytes of its payload or fields that are written
     private boolean includesMessages;
     private boolean isPassing;
+    private long passedBeforeStep;
 
     /** @param view to look at entries by; shared by all sessions, valid during a call */
     EntryReader(final ReplicatedLog log, final ReplyOutput output, final Replies replies, final LogRecord view) {
@@ -66,6 +70,17 @@ final class EntryReader {
 
     /** Whether the last search has paused among internal entries, and must continue in the next iteration. */
     boolean isPassing() {
+        return isPassing;
+    }
+
+    void beginStep() {
+        passedBeforeStep = cursor.passedBytes();
+        isPassing = false;
+    }
+
+    /** Whether the step has passed so many other entries that the search must continue in the next iteration. */
+    boolean pauses() {
+        isPassing = cursor.passedBytes() - passedBeforeStep > MAX_PASSED_BYTES;
         return isPassing;
     }
 
@@ -114,6 +129,7 @@ final class EntryReader {
      * no client entry.
      */
     int count(final long most) {
+        beginStep();
         if (cursor.index() > log.commitIndex() || !skip()) {
             return 0;
         }
@@ -121,7 +137,7 @@ final class EntryReader {
         long payloadBytes = payloadLength();
         long replyBytes = entryLength();
         int count = 1;
-        while (count < most && skip()) {
+        while (count < most && !pauses() && skip()) {
             payloadBytes += payloadLength();
             replyBytes += entryLength();
             if (payloadBytes > MAX_READ_PAYLOAD_BYTES || replyBytes > MAX_READ_REPLY_BYTES) {

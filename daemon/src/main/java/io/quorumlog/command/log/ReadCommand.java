@@ -265,7 +265,8 @@ public final class ReadCommand implements ActiveCommand {
         if (reader.isWithinEntry() || (reader.nextIndex() <= tailEnd && endTrimmed())) {
             return;
         }
-        while (!reader.isWithinEntry() && reader.nextIndex() <= tailEnd && reader.writeEntry()) {
+        reader.beginStep();
+        while (!reader.isWithinEntry() && reader.nextIndex() <= tailEnd && !reader.pauses() && reader.writeEntry()) {
             isFromFirst = false;
         }
         if (!reader.isWithinEntry() && reader.nextIndex() > tailEnd) {
