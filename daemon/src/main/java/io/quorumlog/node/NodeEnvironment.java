@@ -120,6 +120,12 @@ record NodeEnvironment(
     }
 
     @Override
+    public void onMessagesMissing() {
+        LOG.error("streams lose their oldest messages, because this log was cut off before the entries that had removed"
+                + " them, and their files are already deleted. All other messages stay");
+    }
+
+    @Override
     public long epochMicros() {
         return MICROS.microTime();
     }

@@ -155,7 +155,7 @@ public final class Replica implements ReplicaPort {
         log.listen(table);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
-        janitor = new StreamJanitor(raft, log, table, streams);
+        janitor = new StreamJanitor(raft, log, table, streams, surroundings::onMessagesMissing);
         checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         freshReads = new FreshReads(config, raft, trace, levels, transport);

@@ -52,6 +52,9 @@ public interface ReplicaEnvironment {
     /** Called on a leader that has to start with an empty table, because a damaged log was cut off before its checkpoint. */
     default void onTableLost() {}
 
+    /** Called on a leader whose log was cut off before the removal of messages whose files are already deleted. */
+    default void onMessagesMissing() {}
+
     /** Called at startup, and when the newest known membership changes. */
     default void onMembership(final Membership members) {}
 

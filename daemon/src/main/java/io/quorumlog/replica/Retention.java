@@ -47,6 +47,7 @@ final class Retention {
     private boolean isWaiting;
     private long nextCheckNs;
     private long cleanedFirstIndex;
+    private long unreadableBefore;
     private long cleanupNs;
     private long fullDiskDeadlineNs;
     private long watchedFirstIndex;
@@ -218,13 +219,19 @@ final class Retention {
         final long first = log.nextFirstIndex();
         if (first != cleanedFirstIndex) {
             cleanedFirstIndex = first;
+            unreadableBefore = first;
             cleanupNs = nowNs + CLEANUP_DELAY_NS;
         }
         if (nowNs < cleanupNs || first <= 1 || first != log.firstIndex()) {
             return;
         }
+        final long next = log.nextReadableIndex(unreadableBefore);
+        if (next > unreadableBefore && next <= raft.commitIndex()) {
+            // The search may have paused. A trim into the middle of a checkpoint would cause another one, for ever.
+            unreadableBefore = next;
+            return;
+        }
         cleanupNs = nowNs + CLEANUP_DELAY_NS;
-        final long next = log.nextReadableIndex(first);
         // A TRIM entry can't trim itself. If it is the first entry, another one would change nothing.
         if (next > first && next <= raft.commitIndex() + 1 && (log.trimIndex() > first || log.needsNewFile(next))) {
             propose(raft, next);

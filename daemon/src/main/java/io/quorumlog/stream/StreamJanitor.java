@@ -19,6 +19,8 @@ public final class StreamJanitor {
 
     private final Raft raft;
     private final ReplicaLog log;
+    private final ReplicatedTable table;
+    private final Runnable onMessagesMissing;
     private final RowMap rows;
     private final Streams streams;
     private final StreamWriter writer;
@@ -35,7 +37,15 @@ public final class StreamJanitor {
     private long oldestInPass;
     private long oldest;
 
-    public StreamJanitor(final Raft raft, final ReplicaLog log, final ReplicatedTable table, final Streams streams) {
+    /** @param onMessagesMissing runs before a pass that removes {@link MissingMessages} */
+    public StreamJanitor(
+            final Raft raft,
+            final ReplicaLog log,
+            final ReplicatedTable table,
+            final Streams streams,
+            final Runnable onMessagesMissing) {
+        this.table = table;
+        this.onMessagesMissing = onMessagesMissing;
         this.raft = raft;
         this.log = log;
         this.streams = streams;
@@ -56,12 +66,12 @@ public final class StreamJanitor {
 
     /** Takes the next step, if one is due. No batch may be open. */
     public void onIteration(final long nowNs) {
-        if (streams.count() == 0) {
+        if (streams.count() == 0 && !table.awaitsRepair()) {
             lastKeyLength = 0;
             writer.nextExpiryMs = 0;
             return;
         }
-        if (!raft.acceptsControlEntries() || !streams.isReady()) {
+        if (!raft.acceptsControlEntries() || !table.isComplete()) {
             return;
         }
         if (raft.term() != term) {
@@ -72,6 +82,9 @@ public final class StreamJanitor {
             writer.nextExpiryMs = 0;
         }
         if (lastKeyLength == 0 && nowNs >= notBeforeNs && isDue()) {
+            if (!table.isReady()) {
+                onMessagesMissing.run();
+            }
             lastKey.putByte(0, StreamRow.TYPE);
             lastKeyLength = 1;
             versionAtStart = rows.version();
@@ -82,6 +95,9 @@ public final class StreamJanitor {
         if (lastKeyLength > 0 && !visitSlice()) {
             lastKeyLength = 0;
             oldest = oldestInPass;
+            if (table.awaitsRepair() && oldest > log.baseIndex()) {
+                writer.endRepair();
+            }
             // Without an older message, the result is only the pass's own start, which a later pass improves.
             versionAtStart = oldest == startIndex ? -1 : versionAtStart;
             notBeforeNs = nowNs + PAUSE_NS;
@@ -90,6 +106,7 @@ public final class StreamJanitor {
 
     private boolean isDue() {
         return writer.nextExpiryMs == 0
+                || !table.isReady()
                 || streams.isDue(writer.nextExpiryMs)
                 || (log.nextFirstIndex() > log.neededFrom() && rows.version() != versionAtStart);
     }
@@ -113,6 +130,10 @@ public final class StreamJanitor {
 
     private void visit(final StreamRow stream) {
         writer.expireAt(stream.expiresAtMs);
+        if (!table.isReady() && !removeMissing()) {
+            oldestInPass = 0;
+            return;
+        }
         if (stream.length == 0) {
             return;
         }
@@ -125,6 +146,21 @@ public final class StreamJanitor {
             }
         }
         oldestInPass = Math.min(oldestInPass, stream.oldestIndex);
+    }
+
+    /** Returns false if the change can't be appended now. */
+    private boolean removeMissing() {
+        final long missing = MissingMessages.count(streams.tree(), streams.reader(), log.baseIndex());
+        if (missing == 0) {
+            return true;
+        }
+        if (!writer.reserveChange()) {
+            return false;
+        }
+        writer.trim(missing);
+        writer.store();
+        writer.endBatch();
+        return true;
     }
 
     /** Whether the next iteration should not wait. */

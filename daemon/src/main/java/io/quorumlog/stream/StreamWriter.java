@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
@@ -172,5 +173,14 @@ public final class StreamWriter {
     public long endBatch() {
         proposer.endBatch();
         return log.lastIndex();
+    }
+
+    /** Deletes {@link ReplicatedTable#REPAIR_ROW}, if that can be appended now. */
+    void endRepair() {
+        if (reserve(TableEntry.EFFECT_HEADER_LENGTH + 1)) {
+            type.putByte(0, ReplicatedTable.REPAIR_ROW);
+            proposer.clear(type);
+            proposer.endBatch();
+        }
     }
 }

@@ -48,9 +48,9 @@ public final class Streams {
         reader.onIteration();
     }
 
-    /** The time that the next entry gets. */
+    /** The wall clock. The log's timestamps would stay in the future after a wrong clock has been corrected. */
     public long nowMs() {
-        return Math.max(wallMs, log.lastTimestampMs());
+        return wallMs;
     }
 
     public boolean isReady() {

@@ -71,7 +71,7 @@ public final class Checkpointer {
             term = raft.term();
             start = IDLE;
         }
-        if (!table.isReady()) {
+        if (!table.isComplete()) {
             onTableLost.run();
             proposer.beginTable();
             return;
@@ -87,7 +87,7 @@ public final class Checkpointer {
         }
         final long last = log.checkpointStart();
         if (start == IDLE
-                && log.nextFirstIndex() > log.neededFrom()
+                && (log.nextFirstIndex() > log.neededFrom() || !table.isReady())
                 && neededFrom(last) > log.neededFrom()
                 && raft.acceptsControlEntries()) {
             // Repeating the last checkpoint's start releases files without writing the rows again.
@@ -101,7 +101,8 @@ public final class Checkpointer {
 
     private boolean isDue() {
         final long last = log.checkpointStart();
-        return log.nextFirstIndex() > last
+        // A checkpoint releases nothing while a live message is older than the last one.
+        return (log.nextFirstIndex() > last && oldestReference.getAsLong() > last)
                 || log.closedBytesFrom(last) > GROWTH_FACTOR * table.rows().bytes();
     }
 

@@ -1,5 +1,7 @@
 package io.quorumlog.table;
 
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.DirectBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
@@ -18,6 +20,9 @@ import io.quorumlog.log.ReplicaLog;
  * whole or deleted, so the table is exact from there on.
  */
 public final class ReplicatedTable implements LogListener {
+    /** The key of a row that exists while other rows may refer to deleted files. {@code --survivor} writes it. */
+    public static final byte REPAIR_ROW = '!';
+
     private enum Stage {
         /** The rows are not those of the log. */
         STALE,
@@ -136,7 +141,23 @@ public final class ReplicatedTable implements LogListener {
      * at a snapshot may lack messages whose deletion it has yet to receive.
      */
     public boolean isReady() {
-        return stage == Stage.CURRENT && isComplete && (log.neededFrom() > log.baseIndex() || log.neededFrom() == 0);
+        return isComplete() && (log.neededFrom() > log.baseIndex() || log.neededFrom() == 0) && !awaitsRepair();
+    }
+
+    /** Returns the payload of a table entry that writes {@link #REPAIR_ROW}. */
+    public static DirectBuffer requestRepair(final long lastClientIndex) {
+        final TableEntryBuilder entry = new TableEntryBuilder();
+        entry.add(TableEntry.PUT, new UnsafeBuffer(new byte[] {REPAIR_ROW}), 0, 1, 0);
+        return new UnsafeBuffer(entry.finish(lastClientIndex), 0, entry.length());
+    }
+
+    public boolean awaitsRepair() {
+        return rows.count(REPAIR_ROW) > 0;
+    }
+
+    /** Whether the rows are exactly those of the log. */
+    public boolean isComplete() {
+        return stage == Stage.CURRENT && isComplete;
     }
 
     public RowMap rows() {

@@ -48,6 +48,11 @@ record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notice
     }
 
     @Override
+    public void onMessagesMissing() {
+        notices.add("MISSING");
+    }
+
+    @Override
     public void onTrim(final String report) {
         notices.add("INFO " + report);
     }

@@ -1,5 +1,10 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.node.offline.SurvivorBatch;
+import io.quorumlog.codec.record.MembersEntry;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import io.quorumlog.codec.record.RecordKind;
+import org.agrona.concurrent.UnsafeBuffer;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -54,7 +59,25 @@ final class SingleMember {
 
     /** Starts from the file indexes of all but the newest files. */
     void restart() {
-        final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), IDENTITY, 2);
+        start(Recovery.recover(stream.storedFiles(), IDENTITY, 2));
+    }
+
+    /** Restarts without the records from a position on, as after {@code --survivor} on a damaged log. */
+    void restartCutOff(final long position) {
+        stream.cutOff(position);
+        final RecoveredLog recovered = Recovery.recoverCut(stream.storedFiles(), IDENTITY);
+        stream.reopen(recovered);
+        final ReplicaLog cut = new ReplicaLog(stream, recovered, IDENTITY);
+        final MembersEntry.Member self = new MembersEntry.Member(1, false, 0, "peer:1", "client:1");
+        SurvivorBatch.append(cut, new MembersEntry(1, List.of(self), List.of()), wallMs());
+        cut.onFlushed(cut.lastRecordSeq());
+        cut.onCommit(cut.lastIndex());
+        cut.persistHardState(cut.term(), 1, false);
+        stream.flushed(cut.lastRecordSeq());
+        restart();
+    }
+
+    private void start(final RecoveredLog recovered) {
         unreadFiles = recovered.report().unread();
         stream.reopen(recovered);
         log = new ReplicaLog(stream, recovered, IDENTITY);

@@ -1,5 +1,12 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.LogRecord;
+import java.util.regex.Pattern;
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
 import static io.quorumlog.replica.StreamModel.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -218,5 +225,67 @@ class StreamRetentionTest {
         assertEquals(1, member.number("DBSIZE"));
         member.idle(15);
         assertEquals(0, member.number("DBSIZE"));
+    }
+
+    @Test
+    void correctedClockExpiresStreamsOnTime() {
+        member.ask("XADD a 1 f v", "EXPIRE a 86400");
+        member.clockJumpMs = 365 * 86_400_000L;
+        member.number(FILLER);
+        member.clockJumpMs = 0;
+        member.idle(3610);
+        member.ask("XADD b 1 f v", "EXPIRE b 1");
+        member.idle(3);
+        assertEquals(":1 :0", member.ask("EXISTS a", "EXISTS b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void idleLogStopsGrowingAfterATrim(final int keptMessages) {
+        for (int i = 0; i < 500; i++) {
+            member.ask("XADD " + "s".repeat(100) + i + " MAXLEN " + keptMessages + " 1 f v");
+        }
+        final long last = member.number(FILLER);
+        member.number("EXPIRE " + "s".repeat(100) + "0 99999");
+        member.number("TRIM " + (last + 1));
+        IntStream.range(0, 30_000).forEach(ms -> member.iterate());
+        final long settled = member.log.lastIndex();
+        IntStream.range(0, 30_000).forEach(ms -> member.iterate());
+        assertEquals(settled, member.log.lastIndex());
+    }
+
+    @Test
+    void logThatIsCutOffKeepsTheMessagesWhoseFilesRemain() {
+        for (int i = 1; i <= 200; i++) {
+            member.ask("XADD a MAXLEN 100 " + i + " f " + "x".repeat(1000), "XDEL a " + (i % 9 == 0 ? i - 7 : 0));
+            if (i % 10 == 0) {
+                member.ask("XADD b MAXLEN 1 " + i + " f v", "TRIM " + (member.replica.commitIndex() + 1));
+                member.idle(2);
+            }
+        }
+        final int file = member.stream.fileNumbers()[member.stream.fileNumbers().length - 3];
+        member.restartCutOff(RecordStream.position(file, member.stream.usedBytes(file) / 2));
+
+        final List<Long> onDisk = new ArrayList<>();
+        for (long index = member.log.baseIndex() + 1; index <= member.log.lastIndex(); index++) {
+            final LogRecord entry = member.log.reader().next(new EntryCursor(index));
+            if (entry.kind() == RecordKind.MESSAGE && entry.length() > 1000) {
+                onDisk.add(MessageEntry.ms(entry));
+            }
+        }
+        final long newest = onDisk.get(onDisk.size() - 1);
+        onDisk.removeIf(id -> (id + 7) % 9 == 0 && id + 7 <= newest);
+        assertTrue(onDisk.size() > 30, onDisk::toString);
+        for (int start = 0; start < 2; start++) {
+            final List<Long> served = Pattern.compile(" (\\d+)-0 ")
+                    .matcher(member.ask("XRANGE a - +"))
+                    .results()
+                    .map(match -> Long.valueOf(match.group(1)))
+                    .toList();
+            assertEquals(onDisk, served);
+            assertEquals(1, member.number("XLEN b"));
+            member.restart();
+        }
+        assertEquals(1, Collections.frequency(member.notices, "MISSING"));
     }
 }

@@ -909,6 +909,11 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
+    public void onMessagesMissing() {
+        watch.onTableLost();
+    }
+
+    @Override
     public void onRemoved(final int reporter) {
         if (!simulation.invariants().memberships().committed().removed().contains(id)) {
             throw new BrokenInvariant("ToldTruth", "member " + id + " is told by " + reporter + " that it was removed");

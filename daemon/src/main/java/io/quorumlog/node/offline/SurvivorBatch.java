@@ -1,5 +1,6 @@
 package io.quorumlog.node.offline;
 
+import io.quorumlog.codec.record.CheckpointEntry;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.Level;
@@ -15,17 +16,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The atomic batch that turns a log into that of a new cluster. */
-final class SurvivorBatch {
+public final class SurvivorBatch {
     /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
     static final long TERM_JUMP = 1_000_000;
 
     static final int MAX_BYTES =
-            4 * (LogRecord.HEADER_LENGTH + Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
+            6 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
 
     private SurvivorBatch() {}
 
     /** Raises the term and appends the batch. A blank member stays blank. */
-    static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
+    public static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
         final boolean hasStreams = hasStreams(log);
         log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
         log.reserveBatch(MAX_BYTES);
@@ -40,11 +41,23 @@ final class SurvivorBatch {
         if (hasStreams) {
             final DirectBuffer effects = WriterRegistry.endAll(log.lastClientIndex());
             log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, effects, 0, effects.capacity());
+            if (log.neededFrom() <= log.baseIndex()) {
+                releaseDeletedFiles(log, nowMs);
+            }
         } else if (log.checkpointStart() > 0) {
             appendNumber(log, RecordKind.CHECKPOINT, log.lastIndex() + 1, Long.BYTES, nowMs);
         }
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
+    }
+
+    /** The entry that released the deleted files is lost, too. The node removes their messages before it serves streams. */
+    private static void releaseDeletedFiles(final ReplicaLog log, final long nowMs) {
+        final DirectBuffer row = ReplicatedTable.requestRepair(log.lastClientIndex());
+        log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, row, 0, row.capacity());
+        final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
+        final int length = CheckpointEntry.encode(checkpoint, log.checkpointStart(), log.baseIndex() + 1);
+        log.appendEntry(RecordKind.CHECKPOINT, true, log.term(), nowMs, checkpoint, 0, length);
     }
 
     private static boolean hasStreams(final ReplicaLog log) {
@@ -55,7 +68,7 @@ final class SurvivorBatch {
         while (table.isLoading()) {
             table.onIteration();
         }
-        return table.isReady() && table.rows().count(StreamRow.TYPE) > 0;
+        return table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
     }
 
     private static void appendNumber(

@@ -188,8 +188,12 @@ final class SurvivorPlan {
                     "entries " + (survey.commitIndex() + 1) + " to " + lastIndex + " become committed, although they"
                             + " may never have been acknowledged, or were replaced on other members");
         }
-        if (survey.damage() != null && survey.level() >= Level.STREAMS) {
-            line(output, "streams", "all streams are lost if retention has deleted files since entry " + lastIndex);
+        if ((survey.damage() != null || hasLostEntries || survey.isBlank()) && survey.level() >= Level.STREAMS) {
+            line(
+                    output,
+                    "streams",
+                    "they lack the messages in files that retention has deleted; if those files held the last checkpoint"
+                            + " before entry " + lastIndex + ", all streams are lost");
         }
         line(output, "writers", "all exactly-once writers are ended");
     }

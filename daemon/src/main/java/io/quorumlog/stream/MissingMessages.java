@@ -1,0 +1,33 @@
+package io.quorumlog.stream;
+
+/**
+ * Finds the messages whose files are gone. A leader meets them only if its log was cut off after damage or the loss of a
+ * majority: the entries that removed the messages are lost, but retention had already deleted their files.
+ */
+final class MissingMessages {
+    private MissingMessages() {}
+
+    /** How many of the tree's first live messages are at or below {@code baseIndex}. Reads no node from there. */
+    static long count(final StreamTree tree, final StreamReader reader, final long baseIndex) {
+        long first = tree.first();
+        while (first < tree.end()) {
+            Pointers list = tree.root;
+            long rank = 0;
+            while (true) {
+                int slot = 0;
+                while (rank + list.count(slot) <= first) {
+                    rank += list.count(slot++);
+                }
+                if (list.index(slot) <= baseIndex) {
+                    first = rank + list.count(slot);
+                    break;
+                }
+                if (list.count(slot) == 1) {
+                    return first - tree.first();
+                }
+                list = reader.node(list.index(slot));
+            }
+        }
+        return first - tree.first();
+    }
+}
