@@ -1,47 +1,67 @@
 package io.quorumlog.table;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import java.util.Arrays;
+import io.quorumlog.raft.Invariant;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A sorted run of rows in one array. The rows' offsets grow from the front, and the rows from the back, without holes. A
- * row is {@code keyLength (2) | valueLength (2) | key | value}.
+ * A view of a sorted run of rows: {@code count (2) | start of the rows (2) | offset (2) ... | free | row ...}. The offsets grow
+ * from the front, and the rows from the back, without holes. A row is {@code keyLength (2) | valueLength (2) | key | value}.
  */
 final class Page {
     /** At least four of the largest rows fit, so that either half of a split page has room for another one. */
     static final int BYTES = 4096;
 
+    private static final int ROWS_START_OFFSET = Short.BYTES;
+    private static final int SLOTS_OFFSET = 2 * Short.BYTES;
+    /** The most that {@link #usedBytes} can be. */
+    static final int CAPACITY = BYTES - SLOTS_OFFSET;
+
     private static final int ROW_HEADER_LENGTH = 2 * Short.BYTES;
     /** Bytes that a row takes in addition to its key and value. */
     static final int ROW_OVERHEAD = ROW_HEADER_LENGTH + Short.BYTES;
 
-    private final byte[] bytes = new byte[BYTES];
-    private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private int count;
-    private int rowsStart = BYTES;
+    private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+    private int base;
+
+    Page wrap(final UnsafeBuffer slab, final int offset) {
+        buffer = slab;
+        base = offset;
+        return this;
+    }
+
+    void clear() {
+        putShort(0, 0);
+        putShort(ROWS_START_OFFSET, BYTES);
+    }
 
     int count() {
-        return count;
+        return shortAt(0);
     }
 
     int usedBytes() {
-        return count * Short.BYTES + BYTES - rowsStart;
+        return count() * Short.BYTES + BYTES - shortAt(ROWS_START_OFFSET);
     }
 
+    boolean hasRoom(final int bytes) {
+        return usedBytes() + bytes <= CAPACITY;
+    }
+
+    /** It holds other pages too. */
     UnsafeBuffer buffer() {
         return buffer;
     }
 
+    /** An offset in {@link #buffer}. */
     int keyOffset(final int slot) {
-        return rowOffset(slot) + ROW_HEADER_LENGTH;
+        return base + rowOffset(slot) + ROW_HEADER_LENGTH;
     }
 
     /** The first byte of a row's key. */
     byte type(final int slot) {
-        return bytes[keyOffset(slot)];
+        return buffer.getByte(keyOffset(slot));
     }
 
     int keyLength(final int slot) {
@@ -52,30 +72,48 @@ final class Page {
         return shortAt(rowOffset(slot) + Short.BYTES);
     }
 
+    private int rowBytes(final int slot) {
+        return ROW_OVERHEAD + keyLength(slot) + valueLength(slot);
+    }
+
     /** A key's first eight bytes, padded with zeros. Different prefixes have the same unsigned order as their keys. */
-    static long prefix(final byte[] key, final int offset, final int length) {
+    static long prefix(final UnsafeBuffer key, final int offset, final int length) {
+        if (length >= Long.BYTES) {
+            return key.getLong(offset, BIG_ENDIAN);
+        }
         long prefix = 0;
         for (int i = 0; i < Long.BYTES; i++) {
-            prefix = (prefix << Byte.SIZE) | (i < length ? Byte.toUnsignedInt(key[offset + i]) : 0);
+            prefix = (prefix << Byte.SIZE) | (i < length ? Byte.toUnsignedInt(key.getByte(offset + i)) : 0);
         }
         return prefix;
     }
 
     long firstPrefix() {
-        return prefix(bytes, keyOffset(0), keyLength(0));
+        return prefix(buffer, keyOffset(0), keyLength(0));
     }
 
     /** Compares a row's key with the first {@code length} bytes of {@code key}. */
-    int compare(final int slot, final byte[] key, final int length) {
+    int compare(final int slot, final UnsafeBuffer key, final int length) {
         final int row = rowOffset(slot);
-        final int from = row + ROW_HEADER_LENGTH;
-        return Arrays.compareUnsigned(bytes, from, from + shortAt(row), key, 0, length);
+        final int from = base + row + ROW_HEADER_LENGTH;
+        final int ownLength = shortAt(row);
+        final int common = Math.min(ownLength, length);
+        for (int done = 0; done < common; done += Long.BYTES) {
+            // The last step overlaps the one before it, so that it is a whole word too.
+            final int at = Math.max(0, Math.min(done, common - Long.BYTES));
+            final long own = prefix(buffer, from + at, common);
+            final long other = prefix(key, at, common);
+            if (own != other) {
+                return Long.compareUnsigned(own, other);
+            }
+        }
+        return ownLength - length;
     }
 
     /** The key's slot, or {@code -(insertion point) - 1}. */
-    int search(final byte[] key, final int length) {
+    int search(final UnsafeBuffer key, final int length) {
         int low = 0;
-        int high = count - 1;
+        int high = count() - 1;
         while (low <= high) {
             final int middle = (low + high) >>> 1;
             final int order = compare(middle, key, length);
@@ -93,57 +131,87 @@ final class Page {
     /** Inserts a row whose value directly follows its key in {@code source}. It must fit. */
     void insert(
             final int slot, final DirectBuffer source, final int offset, final int keyLength, final int valueLength) {
-        rowsStart -= ROW_HEADER_LENGTH + keyLength + valueLength;
-        putShort(rowsStart, keyLength);
-        putShort(rowsStart + Short.BYTES, valueLength);
-        buffer.putBytes(rowsStart + ROW_HEADER_LENGTH, source, offset, keyLength + valueLength);
-        System.arraycopy(bytes, slot * Short.BYTES, bytes, (slot + 1) * Short.BYTES, (count - slot) * Short.BYTES);
-        putShort(slot * Short.BYTES, rowsStart);
-        count++;
+        final int count = count();
+        final int row = shortAt(ROWS_START_OFFSET) - ROW_HEADER_LENGTH - keyLength - valueLength;
+        Invariant.check(row >= slotOffset(count + 1), "a row does not fit its page (row, count)", row, count);
+        putShort(row, keyLength);
+        putShort(row + Short.BYTES, valueLength);
+        buffer.putBytes(base + row + ROW_HEADER_LENGTH, source, offset, keyLength + valueLength);
+        move(slotOffset(slot), slotOffset(slot + 1), (count - slot) * Short.BYTES);
+        putShort(slotOffset(slot), row);
+        putShort(ROWS_START_OFFSET, row);
+        putShort(0, count + 1);
     }
 
     void remove(final int slot) {
+        final int count = count() - 1;
+        final int rowsStart = shortAt(ROWS_START_OFFSET);
         final int row = rowOffset(slot);
         final int length = ROW_HEADER_LENGTH + keyLength(slot) + valueLength(slot);
-        System.arraycopy(bytes, rowsStart, bytes, rowsStart + length, row - rowsStart);
-        rowsStart += length;
-        count--;
-        System.arraycopy(bytes, (slot + 1) * Short.BYTES, bytes, slot * Short.BYTES, (count - slot) * Short.BYTES);
-        for (int i = 0; i < count; i++) {
-            if (rowOffset(i) < row) {
-                putShort(i * Short.BYTES, rowOffset(i) + length);
+        move(slotOffset(slot + 1), slotOffset(slot), (count - slot) * Short.BYTES);
+        if (row > rowsStart) {
+            move(rowsStart, rowsStart + length, row - rowsStart);
+            for (int i = 0; i < count; i++) {
+                final int other = rowOffset(i);
+                putShort(slotOffset(i), other + (length & ((other - row) >> 31))); // A branch would be unpredictable.
             }
         }
+        putShort(ROWS_START_OFFSET, rowsStart + length);
+        putShort(0, count);
     }
 
     /** Moves the rows from a slot on to the end of another page. */
     void moveTo(final Page target, final int firstSlot) {
-        for (int slot = firstSlot; slot < count; slot++) {
-            target.insert(target.count, buffer, keyOffset(slot), keyLength(slot), valueLength(slot));
+        for (int slot = firstSlot; slot < count(); slot++) {
+            copyTo(target, slot);
         }
-        while (count > firstSlot) {
-            remove(count - 1);
+        while (count() > firstSlot) {
+            remove(count() - 1);
         }
+    }
+
+    /** Moves the first rows to the end of the previous page, as long as they fit. */
+    void fill(final Page previous) {
+        int moved = 0;
+        while (moved < count() && previous.hasRoom(rowBytes(moved))) {
+            copyTo(previous, moved++);
+        }
+        while (moved > 0) {
+            remove(--moved);
+        }
+    }
+
+    private void copyTo(final Page target, final int slot) {
+        target.insert(target.count(), buffer, keyOffset(slot), keyLength(slot), valueLength(slot));
     }
 
     /** The first slot after half of the used bytes. */
     int middleSlot() {
         int slot = 0;
         for (int before = 0; before < usedBytes() / 2; slot++) {
-            before += ROW_OVERHEAD + keyLength(slot) + valueLength(slot);
+            before += rowBytes(slot);
         }
         return slot;
     }
 
+    private static int slotOffset(final int slot) {
+        return SLOTS_OFFSET + slot * Short.BYTES;
+    }
+
     private int rowOffset(final int slot) {
-        return shortAt(slot * Short.BYTES);
+        return shortAt(slotOffset(slot));
+    }
+
+    /** The ranges may overlap. */
+    private void move(final int from, final int to, final int length) {
+        buffer.putBytes(base + to, buffer, base + from, length);
     }
 
     private int shortAt(final int offset) {
-        return buffer.getShort(offset, LITTLE_ENDIAN);
+        return buffer.getShort(base + offset);
     }
 
     private void putShort(final int offset, final int value) {
-        buffer.putShort(offset, (short) value, LITTLE_ENDIAN);
+        buffer.putShort(base + offset, (short) value);
     }
 }

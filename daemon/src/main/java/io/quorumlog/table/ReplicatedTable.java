@@ -8,6 +8,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
+import java.util.function.LongConsumer;
 
 /**
  * The rows that result from this member's whole log, <em>including uncommitted entries</em>. So a new leader can decide at
@@ -28,7 +29,8 @@ public final class ReplicatedTable implements LogListener {
 
     private final ReplicaLog log;
     private final TableLimits limits;
-    private final RowMap rows = new RowMap();
+    private final NativeMemory memory;
+    private final RowMap rows;
     private final TableEntry effects = new TableEntry();
     private final EntryCursor cursor = new EntryCursor(1);
 
@@ -41,8 +43,15 @@ public final class ReplicatedTable implements LogListener {
     private long lastAppliedIndex;
 
     public ReplicatedTable(final ReplicaLog log, final TableLimits limits) {
+        this(log, limits, bytes -> {});
+    }
+
+    /** @param beforeGrowth gets the size that {@link #memory} is about to have, and throws if the node must stop instead */
+    public ReplicatedTable(final ReplicaLog log, final TableLimits limits, final LongConsumer beforeGrowth) {
         this.log = log;
         this.limits = limits;
+        memory = new NativeMemory(beforeGrowth);
+        rows = new RowMap(memory);
         beginLoad();
     }
 
@@ -141,6 +150,11 @@ public final class ReplicatedTable implements LogListener {
 
     public RowMap rows() {
         return rows;
+    }
+
+    /** The memory that holds the rows. */
+    public NativeMemory memory() {
+        return memory;
     }
 
     public TableLimits limits() {

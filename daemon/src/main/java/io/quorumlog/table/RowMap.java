@@ -1,28 +1,34 @@
 package io.quorumlog.table;
 
 import io.quorumlog.codec.record.TableEntry;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Maps keys to values, both byte strings, in the keys' unsigned order. A key's first byte is the row's type. Rows are
- * packed into pages, so that the garbage collector sees few objects, and only a page split allocates.
+ * packed into pages outside the heap. The pages take at most about 1.6 times the largest size that the rows have had.
  */
 public final class RowMap {
     private static final int HINT_BITS = 14;
     /** A hint is a page number followed by a slot. Even the smallest rows leave a page with fewer slots than this allows. */
     private static final int SLOT_BITS = 10;
 
-    /** None is empty. */
-    private final List<Page> pages = new ArrayList<>();
+    /** Pages that one split may compact. */
+    private static final int COMPACTED_PAGES = 16;
+
+    private final PagePool pool;
+    /** The IDs of the pages, in the order of their keys. None is empty. */
+    private final IntArrayList pages = new IntArrayList();
     /** The {@link Page#prefix} of each page's first key, so that a search touches only the page that it ends in. */
     private final LongArrayList prefixes = new LongArrayList();
 
     private final int[] countsByType = new int[256];
-    private final byte[] key = new byte[TableEntry.MAX_ROW_BYTES];
+    private final UnsafeBuffer key = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final Page view = new Page();
+    private final Page secondView = new Page();
     private final Row found = new Row();
     /**
      * Where a key was last found, by a hash of its prefix. This spares every member two binary searches per append. A hint
@@ -34,8 +40,21 @@ public final class RowMap {
     private long keyPrefix;
     private long bytes;
     private long version;
+    private int nextCompacted;
 
-    RowMap() {}
+    RowMap(final NativeMemory memory) {
+        pool = new PagePool(memory);
+    }
+
+    /** Valid until the next call. */
+    private Page page(final int number) {
+        return pool.wrap(pages.getInt(number), view);
+    }
+
+    /** Like {@link #page}, for the other one of two pages. */
+    private Page secondPage(final int number) {
+        return pool.wrap(pages.getInt(number), secondView);
+    }
 
     /** Moves {@code row} to the row with this key. Returns false if there is none. */
     public boolean find(final DirectBuffer source, final int offset, final int length, final Row row) {
@@ -48,7 +67,7 @@ public final class RowMap {
         int slot = hints[hint] & ((1 << SLOT_BITS) - 1);
         if (!isKeyAt(page, slot)) {
             page = pageOfKey();
-            slot = pages.get(page).search(key, keyLength);
+            slot = page(page).search(key, keyLength);
             if (slot < 0) {
                 return false;
             }
@@ -58,9 +77,7 @@ public final class RowMap {
     }
 
     private boolean isKeyAt(final int page, final int slot) {
-        return page < pages.size()
-                && slot < pages.get(page).count()
-                && pages.get(page).compare(slot, key, keyLength) == 0;
+        return page < pages.size() && slot < page(page).count() && view.compare(slot, key, keyLength) == 0;
     }
 
     /** Moves {@code row} to the first row whose key is greater than this one. Returns false if there is none. */
@@ -70,7 +87,7 @@ public final class RowMap {
         }
         setKey(source, offset, length);
         final int page = pageOfKey();
-        final int slot = pages.get(page).search(key, keyLength);
+        final int slot = page(page).search(key, keyLength);
         return moveTo(page, slot >= 0 ? slot + 1 : -slot - 1, row);
     }
 
@@ -80,15 +97,15 @@ public final class RowMap {
     }
 
     private boolean moveTo(final int page, final int slot, final Row row) {
-        if (slot < pages.get(page).count()) {
-            row.wrap(pages.get(page), page, slot);
+        if (slot < page(page).count()) {
+            row.wrap(view, page, slot);
             return true;
         }
         return page + 1 < pages.size() && moveTo(page + 1, 0, row);
     }
 
     private void setKey(final DirectBuffer source, final int offset, final int length) {
-        source.getBytes(offset, key, 0, length);
+        key.putBytes(0, source, offset, length);
         keyLength = length;
         keyPrefix = Page.prefix(key, 0, length);
     }
@@ -100,7 +117,7 @@ public final class RowMap {
         while (low <= high) {
             final int middle = (low + high) >>> 1;
             final int order = Long.compareUnsigned(prefixes.getLong(middle), keyPrefix);
-            if (order < 0 || (order == 0 && pages.get(middle).compare(0, key, keyLength) <= 0)) {
+            if (order < 0 || (order == 0 && page(middle).compare(0, key, keyLength) <= 0)) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -141,9 +158,9 @@ public final class RowMap {
 
     /** Replaces the found row within its page, which needs no search. Returns false if it does not fit. */
     private boolean replace(final DirectBuffer source, final int offset, final int valueLength) {
-        final Page page = pages.get(found.page);
+        final Page page = page(found.page);
         final int growth = valueLength - found.valueLength();
-        if (page.usedBytes() + growth > Page.BYTES) {
+        if (!page.hasRoom(growth)) {
             return false;
         }
         page.remove(found.slot);
@@ -157,31 +174,51 @@ public final class RowMap {
 
     private void insert(final DirectBuffer source, final int offset, final int length, final int valueLength) {
         if (pages.isEmpty()) {
-            pages.add(new Page());
+            pages.addInt(pool.take(view));
             prefixes.addLong(0);
             hints = hints.length == 0 ? new int[1 << HINT_BITS] : hints;
         }
         final int rowBytes = Page.ROW_OVERHEAD + length + valueLength;
         setKey(source, offset, length);
         int number = pageOfKey();
-        if (pages.get(number).usedBytes() + rowBytes > Page.BYTES) {
-            final Page upper = new Page();
-            pages.get(number).moveTo(upper, pages.get(number).middleSlot());
-            pages.add(number + 1, upper);
-            prefixes.addLong(number + 1, upper.firstPrefix());
-            number += upper.compare(0, key, length) < 0 ? 1 : 0;
+        final boolean isSplit = !page(number).hasRoom(rowBytes);
+        if (isSplit) {
+            pages.addInt(number + 1, pool.take(secondView));
+            view.moveTo(secondView, view.middleSlot());
+            prefixes.addLong(number + 1, secondView.firstPrefix());
+            number += secondView.compare(0, key, length) < 0 ? 1 : 0;
         }
-        final Page page = pages.get(number);
+        final Page page = page(number);
         page.insert(-page.search(key, length) - 1, source, offset, length, valueLength);
         prefixes.setLong(number, page.firstPrefix());
-        countsByType[Byte.toUnsignedInt(key[0])]++;
+        countsByType[Byte.toUnsignedInt(key.getByte(0))]++;
         bytes += rowBytes;
+        if (isSplit && (pages.size() - 2L) * Page.BYTES > bytes + bytes / 2) {
+            compact();
+        }
+    }
+
+    /**
+     * Tries to free a page, by moving rows to the previous page. It continues where it last stopped. Without it, loading a
+     * checkpoint would leave all pages half empty, and deletions even emptier.
+     */
+    private void compact() {
+        for (int i = 0; i < COMPACTED_PAGES; i++, nextCompacted++) {
+            nextCompacted = nextCompacted + 1 < pages.size() ? nextCompacted : 0;
+            final Page next = page(nextCompacted + 1);
+            next.fill(secondPage(nextCompacted));
+            if (next.count() == 0) {
+                removePage(nextCompacted + 1);
+                return;
+            }
+            prefixes.setLong(nextCompacted + 1, next.firstPrefix());
+        }
     }
 
     private void remove(final Row row) {
-        countsByType[Byte.toUnsignedInt(key[0])]--;
+        countsByType[Byte.toUnsignedInt(key.getByte(0))]--;
         bytes -= Page.ROW_OVERHEAD + row.keyLength() + row.valueLength();
-        final Page page = pages.get(row.page);
+        final Page page = page(row.page);
         page.remove(row.slot);
         if (page.count() == 0) {
             removePage(row.page);
@@ -196,25 +233,27 @@ public final class RowMap {
     private boolean mergeWithNext(final int page) {
         if (page < 0
                 || page + 1 >= pages.size()
-                || pages.get(page).usedBytes() + pages.get(page + 1).usedBytes() > Page.BYTES / 2) {
+                || page(page).usedBytes() + page(page + 1).usedBytes() > Page.BYTES / 2) {
             return false;
         }
-        removePage(page + 1).moveTo(pages.get(page), 0);
+        page(page + 1).moveTo(secondPage(page), 0);
+        removePage(page + 1);
         return true;
     }
 
-    private Page removePage(final int page) {
+    private void removePage(final int page) {
         prefixes.removeAt(page);
-        return pages.remove(page);
+        pool.release(pages.removeAt(page));
     }
 
     /** Drops whole pages where it can, because there may be millions of rows. */
     private void clear(final byte type) {
         int kept = 0;
         for (int number = 0; number < pages.size(); number++) {
-            final Page page = pages.get(number);
+            final Page page = page(number);
             bytes -= page.usedBytes();
             if (page.type(0) == type && page.type(page.count() - 1) == type) {
+                pool.release(pages.getInt(number));
                 continue;
             }
             if (Byte.compareUnsigned(page.type(0), type) <= 0) {
@@ -227,17 +266,19 @@ public final class RowMap {
                 }
             }
             bytes += page.usedBytes();
-            pages.set(kept, page);
+            pages.setInt(kept, pages.getInt(number));
             prefixes.setLong(kept++, page.firstPrefix());
         }
         while (pages.size() > kept) {
-            removePage(pages.size() - 1);
+            prefixes.removeAt(pages.size() - 1);
+            pages.removeAt(pages.size() - 1);
         }
         countsByType[Byte.toUnsignedInt(type)] = 0;
         version++;
     }
 
     void clear() {
+        pool.releaseAll();
         pages.clear();
         prefixes.clear();
         Arrays.fill(countsByType, 0);

@@ -22,7 +22,8 @@ public record TableLimits(
         long tableBytes,
         int fanOut,
         int streamSeeks) {
-    private static final long DEFAULT_TABLE_BYTES = 32 << 20;
+    /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
+    private static final long DEFAULT_TABLE_BYTES = 64 << 20;
 
     public static final TableLimits DEFAULT = new TableLimits(64 * 1024, 64 * 1024, 16, 16_384, 1024);
 

@@ -13,12 +13,15 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares a {@link RowMap} with a {@link TreeMap} of Latin-1 strings, which sort like unsigned bytes. */
 class RowMapTest {
     private static final int ROWS = 500;
 
-    private final RowMap rows = new RowMap();
+    private final NativeMemory memory = new NativeMemory(bytes -> {});
+    private final RowMap rows = new RowMap(memory);
     private final TreeMap<String, String> model = new TreeMap<>();
     private final Row row = new Row();
 
@@ -56,6 +59,35 @@ class RowMapTest {
                 change(random, 10, true);
             }
         });
+    }
+
+    /** Ascending keys leave split pages half empty, and deleting most rows leaves them emptier. */
+    @ParameterizedTest
+    @ValueSource(ints = {60, 690, 990})
+    void memoryStaysProportionalToTheRowsInAnyOrder(final int valueLength) {
+        assertEquals(0, memory.bytes());
+        final String value = "v".repeat(valueLength);
+        int next = 1_000_000;
+        for (int round = 0; round < 4; round++) {
+            while (rows.bytes() < 1 << 20) {
+                final String key = "k" + next++;
+                apply(TableEntry.PUT, key, value);
+                model.put(key, value);
+            }
+            assertTrue(memory.bytes() <= 1.7 * rows.bytes(), memory.bytes() + " bytes in round " + round);
+            assertSameRows();
+            int position = 0;
+            for (final String key : List.copyOf(model.keySet())) {
+                if (position++ % 5 < 2) {
+                    apply(TableEntry.DELETE, key, "");
+                    model.remove(key);
+                }
+            }
+            if (round == 2) {
+                apply(TableEntry.CLEAR, "k", "");
+                model.clear();
+            }
+        }
     }
 
     private void change(final SplittableRandom random, final int largePercent, final boolean deletes) {
