@@ -160,9 +160,9 @@ public final class StreamWriter {
             return false;
         }
         type.putByte(0, StreamRow.TYPE);
-        proposer.clear(type);
+        proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);
-        proposer.clear(type);
+        proposer.clear(type, 1);
         return true;
     }
 
@@ -179,7 +179,7 @@ public final class StreamWriter {
     void endRepair() {
         if (reserve(TableEntry.EFFECT_HEADER_LENGTH + 1)) {
             type.putByte(0, ReplicatedTable.REPAIR_ROW);
-            proposer.clear(type);
+            proposer.clear(type, 1);
             proposer.endBatch();
         }
     }

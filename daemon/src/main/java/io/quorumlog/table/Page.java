@@ -59,11 +59,6 @@ final class Page {
         return base + rowOffset(slot) + ROW_HEADER_LENGTH;
     }
 
-    /** The first byte of a row's key. */
-    byte type(final int slot) {
-        return buffer.getByte(keyOffset(slot));
-    }
-
     int keyLength(final int slot) {
         return shortAt(rowOffset(slot));
     }

@@ -132,10 +132,10 @@ public final class Proposer {
         table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
     }
 
-    /** Deletes all rows whose key starts with the first byte of {@code type}. */
-    public void clear(final DirectBuffer type) {
-        effects.add(TableEntry.CLEAR, type, 0, 1, 0);
-        table.rows().apply(TableEntry.CLEAR, type, 0, 1, 0);
+    /** Deletes all rows whose key starts with these bytes. */
+    public void clear(final DirectBuffer prefix, final int length) {
+        effects.add(TableEntry.CLEAR, prefix, 0, length, 0);
+        table.rows().apply(TableEntry.CLEAR, prefix, 0, length, 0);
     }
 
     /** Overwrites the beginning of a row's value. */

@@ -30,6 +30,7 @@ public final class RowMap {
     private final Page view = new Page();
     private final Page secondView = new Page();
     private final Row found = new Row();
+    private final Row ahead = new Row();
     /**
      * Where a key was last found, by a hash of its prefix. This spares every member two binary searches per append. A hint
      * is verified before it is used, so moving a row need not update it.
@@ -134,7 +135,7 @@ public final class RowMap {
             final int length,
             final int valueLength) {
         if (operation == TableEntry.CLEAR) {
-            clear(source.getByte(offset));
+            clear(source, offset, length);
             return;
         }
         final boolean exists = find(source, offset, length, found);
@@ -246,35 +247,43 @@ public final class RowMap {
         pool.release(pages.removeAt(page));
     }
 
-    /** Drops whole pages where it can, because there may be millions of rows. */
-    private void clear(final byte type) {
-        int kept = 0;
-        for (int number = 0; number < pages.size(); number++) {
-            final Page page = page(number);
-            bytes -= page.usedBytes();
-            if (page.type(0) == type && page.type(page.count() - 1) == type) {
-                pool.release(pages.getInt(number));
-                continue;
+    /** Deletes the rows with a prefix. It drops all but two of their pages whole, because there may be millions of rows. */
+    private void clear(final DirectBuffer source, final int offset, final int length) {
+        version++;
+        while ((find(source, offset, length, found) || findAfter(source, offset, length, found)) && hasPrefix(found)) {
+            int end = found.page + 1;
+            while (end + 1 < pages.size() && moveTo(end + 1, 0, ahead) && hasPrefix(ahead)) {
+                end++;
             }
-            if (Byte.compareUnsigned(page.type(0), type) <= 0) {
-                for (int slot = page.count() - 1;
-                        slot >= 0 && Byte.compareUnsigned(page.type(slot), type) >= 0;
-                        slot--) {
-                    if (page.type(slot) == type) {
-                        page.remove(slot);
-                    }
-                }
-            }
-            bytes += page.usedBytes();
-            pages.setInt(kept, pages.getInt(number));
-            prefixes.setLong(kept++, page.firstPrefix());
+            dropPages(found.page + 1, end);
+            remove(found);
         }
-        while (pages.size() > kept) {
+    }
+
+    /** Whether a row's key starts with {@link #key}. */
+    private boolean hasPrefix(final Row row) {
+        int same = 0;
+        while (same < Math.min(keyLength, row.keyLength()) && row.buffer().getByte(row.keyOffset() + same) == key.getByte(same)) {
+            same++;
+        }
+        return same == keyLength;
+    }
+
+    /** All their rows must have the type of {@link #key}. */
+    private void dropPages(final int from, final int to) {
+        for (int number = from; number < to; number++) {
+            countsByType[Byte.toUnsignedInt(key.getByte(0))] -= page(number).count();
+            bytes -= page(number).usedBytes();
+            pool.release(pages.getInt(number));
+        }
+        for (int number = to; from < to && number < pages.size(); number++) {
+            pages.setInt(number - (to - from), pages.getInt(number));
+            prefixes.setLong(number - (to - from), prefixes.getLong(number));
+        }
+        for (int number = from; number < to; number++) {
             prefixes.removeAt(pages.size() - 1);
             pages.removeAt(pages.size() - 1);
         }
-        countsByType[Byte.toUnsignedInt(type)] = 0;
-        version++;
     }
 
     void clear() {

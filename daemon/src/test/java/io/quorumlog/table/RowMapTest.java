@@ -44,7 +44,7 @@ class RowMapTest {
     }
 
     @Test
-    void clearDeletesExactlyTheRowsOfOneType() {
+    void clearDeletesExactlyTheRowsWithAPrefix() {
         Seeds.run(12, random -> {
             rows.clear();
             model.clear();
@@ -52,9 +52,10 @@ class RowMapTest {
                 change(random, 10, false);
             }
             while (!model.isEmpty()) {
-                final String type = random.nextInt(7) == 0 ? "s" : text(random, 1);
-                apply(TableEntry.CLEAR, type, "");
-                model.keySet().removeIf(key -> key.startsWith(type));
+                final String start = random.nextInt(3) == 0 ? "same prefix" : "";
+                final String prefix = random.nextInt(20) == 0 ? "s" : start + text(random, 1 + random.nextInt(2));
+                apply(TableEntry.CLEAR, prefix, "");
+                model.keySet().removeIf(key -> key.startsWith(prefix));
                 assertSameRows();
                 change(random, 10, true);
             }

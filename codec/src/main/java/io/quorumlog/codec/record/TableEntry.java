@@ -24,7 +24,7 @@ public final class TableEntry {
     /** Deletes a row, if it exists. */
     public static final byte DELETE = 3;
 
-    /** Deletes all rows whose key starts with the same byte as this key. Only from {@link Level#STREAMS} on. */
+    /** Deletes all rows whose key starts with this key. Only from {@link Level#STREAMS} on. */
     public static final byte CLEAR = 4;
 
     public static final int EFFECTS_OFFSET = Long.BYTES;
