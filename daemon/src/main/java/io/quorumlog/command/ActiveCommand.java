@@ -20,6 +20,11 @@ public interface ActiveCommand {
         return false;
     }
 
+    /** Whether {@link BlockedReaders} will wake it, so that it need not be resumed when the node makes progress. */
+    default boolean isParked() {
+        return false;
+    }
+
     /** Whether part of a reply is written, so that no push message may be inserted. */
     default boolean isMidReply() {
         return false;

@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,12 +24,14 @@ public final class CommandContext {
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
     private @Nullable Transaction transaction; // kept for reuse
+    private Runnable onWake = () -> {};
     private long freshRead; // 0 unless the current request waits for one
     private long retryAtNs;
     private boolean isSubscriber;
     private boolean mayBlock = true;
     private boolean hasQuit;
     private boolean wasRedirected;
+    private boolean isLibrary;
     private boolean isRetry;
     private long firstSeenNs;
     private long waitsAgainNs = Long.MIN_VALUE;
@@ -168,6 +171,15 @@ public final class CommandContext {
         }
     }
 
+    /** Makes the session continue, after its {@linkplain ActiveCommand#isParked parked} command was woken. */
+    public void wake() {
+        onWake.run();
+    }
+
+    public void onWake(final Runnable action) {
+        onWake = action;
+    }
+
     /** False once the client has closed its sending side or its user was removed. */
     public boolean mayBlock() {
         return mayBlock;
@@ -240,6 +252,12 @@ public final class CommandContext {
 
     public void onSent(final Command command) {
         sent.add(command);
+        isLibrary |= command.is(CommandFlag.IDENTIFIES_LIBRARY);
+    }
+
+    /** Whether the client is a Redis library, which looks for the leader only after a disconnect. */
+    public boolean isLibrary() {
+        return isLibrary;
     }
 
     public WriterOrder writerOrder() {

@@ -15,11 +15,13 @@ public final class NodeContext {
     private final ReadOptions readOptions = new ReadOptions();
     private final ReadMemory readMemory = new ReadMemory();
     private final TransactionMemory transactionMemory = new TransactionMemory();
+    private final BlockedReaders blockedReaders;
     private @Nullable String lastLeaderAddress;
 
     public NodeContext(final ReplicatedLog log, final long transferTimeoutNs) {
         this.log = log;
         this.transferTimeoutNs = transferTimeoutNs;
+        blockedReaders = new BlockedReaders(log);
     }
 
     public ReplicatedLog log() {
@@ -41,6 +43,10 @@ public final class NodeContext {
 
     public ReplySlots slots() {
         return slots;
+    }
+
+    public BlockedReaders blockedReaders() {
+        return blockedReaders;
     }
 
     public ReadMemory readMemory() {

@@ -27,6 +27,7 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.Groups;
 import io.quorumlog.stream.StreamJanitor;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Checkpointer;
@@ -351,6 +352,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void fireTimers() {
+        sessions.wakeBlockedReaders();
         proposer.endBatch();
         raft.fireTimers();
         table.onIteration();
@@ -484,6 +486,10 @@ public final class Replica implements ReplicaPort {
     @Override
     public long lastTimestampMs() {
         return log.lastTimestampMs();
+    }
+
+    public Groups groups() {
+        return streams.groups();
     }
 
     public ReplicatedTable table() {

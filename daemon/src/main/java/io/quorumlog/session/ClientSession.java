@@ -69,6 +69,7 @@ public final class ClientSession {
         this.maxEntryBytes = maxEntryBytes;
         this.parser = new RequestParser(maxEntryBytes);
         this.text = new LongText(output, context.replies());
+        context.onWake(this::onNodeProgress);
         onPermission();
     }
 
@@ -316,6 +317,11 @@ public final class ClientSession {
     public boolean isWaiting() {
         return !isClosed
                 && (!isBetweenCommands() || outcome != Outcome.TAKEN || !pending.isEmpty() || lateError != null);
+    }
+
+    /** Whether it waits only for something that will wake it. */
+    boolean isParked() {
+        return context.active() != null && context.active().isParked() && pending.isEmpty();
     }
 
     /** Whether it takes no further request because too many are in flight, here or in all sessions. */

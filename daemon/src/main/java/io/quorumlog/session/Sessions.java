@@ -93,6 +93,16 @@ public final class Sessions {
         tails.onIteration(log.nowNs());
     }
 
+    /** To be called once a turn, after the requests and before the log's new entries are sent. */
+    public void wakeBlockedReaders() {
+        node.blockedReaders().onIteration();
+    }
+
+    /** The number of blocked XREAD and XREADGROUP requests. */
+    public int blockedReaders() {
+        return node.blockedReaders().count();
+    }
+
     private void visitWaiting() {
         final boolean due = isTextAwaited || log.nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
         final boolean haveMembersChanged = subscribers.haveMembersChanged();
@@ -144,7 +154,12 @@ public final class Sessions {
 
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
-        return Math.min(Math.min(deadlineNs, libraries.deadlineNs()), tails.deadlineNs());
+        return Math.min(Math.min(deadlineNs, libraries.deadlineNs()), Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
+    }
+
+    /** Sessions that are visited whenever the node makes progress. */
+    public int waitingCount() {
+        return waitingCount;
     }
 
     /** Sessions that are open. */
@@ -182,7 +197,7 @@ public final class Sessions {
 
     /** To be called when a session may have begun or ceased to wait, or has another deadline. */
     void onChange(final ClientSession session) {
-        if (!session.isWaiting()) {
+        if (!session.isWaiting() || session.isParked()) {
             remove(session);
             return;
         }

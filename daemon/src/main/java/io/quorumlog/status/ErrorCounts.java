@@ -22,7 +22,9 @@ public final class ErrorCounts {
             "TRIMMED",
             "SKIPPED",
             "EXPIRED",
-            "OOM");
+            "OOM",
+            "NOGROUP",
+            "BUSYGROUP");
 
     private final long[] counts = new long[CODES.size()];
 

@@ -25,6 +25,7 @@ public final class StreamWriter {
     private final Proposer proposer;
     private final StreamRow stream;
     private final StreamIndex index;
+    private final GroupWriter groups;
     private final int maxMessageBytes;
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
@@ -37,11 +38,13 @@ public final class StreamWriter {
             final Proposer proposer,
             final StreamRow stream,
             final StreamIndex index,
+            final GroupWriter groups,
             final int maxEntryBytes) {
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
         this.index = index;
+        this.groups = groups;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -76,7 +79,7 @@ public final class StreamWriter {
 
     /** Covers one of the other changes. */
     public boolean reserveChange() {
-        return reserve(changeBytes());
+        return reserve(changeBytes() + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
     /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
@@ -89,7 +92,7 @@ public final class StreamWriter {
     }
 
     public int deleteBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream);
+        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream) + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
     /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
@@ -150,19 +153,21 @@ public final class StreamWriter {
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
         index.drop(stream);
+        groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
         stream.reset();
     }
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1))) {
+        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);
         proposer.clear(type, 1);
+        groups.deleteAllGroups();
         return true;
     }
 

@@ -8,6 +8,7 @@ import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The named streams that result from this member's whole log, including uncommitted entries. {@link #select} chooses the
@@ -22,6 +23,7 @@ public final class Streams {
     private final StreamIndex index;
     private final StreamWriter writer;
     private final StreamTree tree;
+    private final Groups groups;
     private final Row row = new Row();
     private long wallMs;
     private boolean mayExpire;
@@ -33,7 +35,8 @@ public final class Streams {
         rows = table.rows();
         reader = new StreamReader(log, table.limits().streamSeeks());
         index = new StreamIndex(table, proposer, reader);
-        writer = new StreamWriter(log, proposer, stream, index, maxEntryBytes);
+        groups = new Groups(log, rows, proposer, stream);
+        writer = new StreamWriter(log, proposer, stream, index, groups.writer(), maxEntryBytes);
         tree = new StreamTree(reader);
     }
 
@@ -46,6 +49,7 @@ public final class Streams {
         wallMs = wallClockMs;
         mayExpire = isExpiring;
         reader.onIteration();
+        groups.time(wallClockMs);
     }
 
     /** The wall clock. The log's timestamps would stay in the future after a wrong clock has been corrected. */
@@ -119,6 +123,15 @@ public final class Streams {
         writer.delete();
         writer.endBatch();
         return true;
+    }
+
+    public Groups groups() {
+        return groups;
+    }
+
+    /** Replaces the listener. */
+    public void listen(final @Nullable StreamChanges listener) {
+        rows.listen(listener);
     }
 
     public StreamRow row() {

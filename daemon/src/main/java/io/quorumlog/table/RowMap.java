@@ -6,12 +6,21 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps keys to values, both byte strings, in the keys' unsigned order. A key's first byte is the row's type. Rows are
  * packed into pages outside the heap. The pages take at most about 1.6 times the largest size that the rows have had.
  */
 public final class RowMap {
+    /** Hears of changes before they are applied, and must not use the map then. */
+    public interface Listener {
+        /** An effect of a {@link TableEntry} with the key at this offset. */
+        void onRow(byte operation, DirectBuffer key, int offset);
+
+        void onAllRows();
+    }
+
     private static final int HINT_BITS = 14;
     /** A hint is a page number followed by a slot. Even the smallest rows leave a page with fewer slots than this allows. */
     private static final int SLOT_BITS = 10;
@@ -37,6 +46,7 @@ public final class RowMap {
      */
     private int[] hints = {};
 
+    private @Nullable Listener listener;
     private int keyLength;
     private long keyPrefix;
     private long bytes;
@@ -134,6 +144,9 @@ public final class RowMap {
             final int offset,
             final int length,
             final int valueLength) {
+        if (listener != null) {
+            listener.onRow(operation, source, offset);
+        }
         if (operation == TableEntry.CLEAR) {
             clear(source, offset, length);
             return;
@@ -286,7 +299,14 @@ public final class RowMap {
         }
     }
 
+    public void listen(final @Nullable Listener newListener) {
+        listener = newListener;
+    }
+
     void clear() {
+        if (listener != null) {
+            listener.onAllRows();
+        }
         pool.releaseAll();
         pages.clear();
         prefixes.clear();

@@ -107,7 +107,28 @@ public enum Command {
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
             .help("key id", "sets a stream's last ID")),
-    XINFO(arguments(1, ANY).flags(AS_IN_REDIS).help("STREAM key [FULL]", "describes a stream")),
+    XGROUP(arguments(1, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
+    XREADGROUP(arguments(6, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("GROUP g c STREAMS key id", "gives consumer c new messages (>), or its pending ones after an ID")),
+    XACK(arguments(3, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key group id ...", "acknowledges messages, so that they are no longer pending")),
+    XPENDING(arguments(2, ANY).flags(AS_IN_REDIS).help("key group [start end n]", "counts or lists a group's pending messages")),
+    XCLAIM(arguments(5, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key group c idle-ms id ...", "gives idle pending messages to consumer c")),
+    XAUTOCLAIM(arguments(5, ANY)
+            .needs(Permission.APPEND)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
+    XINFO(arguments(1, ANY).flags(AS_IN_REDIS).help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
     DEL(arguments(1, ANY)
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)

@@ -10,38 +10,73 @@ import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 import org.jspecify.annotations.Nullable;
 
-/** XINFO STREAM. */
+/** XINFO. */
 public final class InfoCommand {
     private static final int COMMON_FIELDS = 7;
     private static final long DEFAULT_COUNT = 10;
 
+    private static final String HELP =
+            """
+            XINFO STREAM key [FULL [COUNT n]]
+                Describes a stream. FULL adds its messages, groups and consumers, with n entries per list (0: all).
+            XINFO GROUPS key
+                Lists a stream's consumer groups, with their pending messages and lag.
+            XINFO CONSUMERS key group
+                Lists a group's consumers.
+            """;
+
     private InfoCommand() {}
 
     public static Outcome xinfo(final Request request, final CommandContext context) {
-        if (!Keyword.STREAM.isAt(request, 1)) {
-            return context.fail("ERR unknown subcommand '" + request.echo(1) + "'. Only XINFO STREAM is supported.");
+        if (Keyword.HELP.isAt(request, 1)) {
+            return Subcommands.help(HELP, request, context);
         }
-        if (request.argumentCount() == 2) {
-            return context.fail("ERR wrong number of arguments for 'xinfo|stream' command");
-        }
-        final Streams streams = context.log().streams();
-        final Outcome refusal = StreamChecks.read(request, context);
+        final String syntaxError = syntaxError(request);
+        final Outcome refusal = syntaxError != null ? context.fail(syntaxError) : StreamChecks.read(request, context);
         if (refusal != null) {
             return refusal;
         }
-        if (!streams.reader().maySeek()) {
-            return context.retryIn(1);
-        }
+        final ReplyPlan plan = context.log().streams().reader().maySeek() ? plan(request, context) : null;
+        return plan == null ? context.retryIn(1) : StreamRead.send(plan, context);
+    }
+
+    /** Returns null if it needs more disk reads than this iteration has left. */
+    private static @Nullable ReplyPlan plan(final Request request, final CommandContext context) {
+        final Streams streams = context.log().streams();
         // Redis looks for the stream before it checks the options.
-        final String error = StreamChecks.select(request, 2, streams) ? optionsError(request) : Arguments.NO_SUCH_KEY;
-        if (error != null) {
-            return StreamRead.send(new ReplyPlan().add(replies -> replies.error(error)), context);
+        if (!StreamChecks.select(request, 2, streams)) {
+            return ReplyPlan.error(Arguments.NO_SUCH_KEY);
         }
-        if (request.argumentCount() == 3) {
-            return StreamRead.send(summary(streams), context);
+        if (Keyword.CONSUMERS.isAt(request, 1)) {
+            return GroupChecks.selectGroup(request, 3, streams)
+                    ? new GroupInfo(context).consumers().addTo(new ReplyPlan())
+                    : ReplyPlan.error(GroupChecks.noGroup(request));
+        }
+        if (Keyword.GROUPS.isAt(request, 1)) {
+            return GroupInfo.prefetch(context) ? new GroupInfo(context).groups().addTo(new ReplyPlan()) : null;
+        }
+        final String error = optionsError(request);
+        if (error != null || request.argumentCount() == 3) {
+            return error != null ? ReplyPlan.error(error) : summary(streams);
         }
         final long count = request.argumentCount() == 6 ? Arguments.integer(request, 5) : DEFAULT_COUNT;
-        return StreamRead.send(full(streams, count < 0 ? DEFAULT_COUNT : count == 0 ? Long.MAX_VALUE : count), context);
+        final long most = count < 0 ? DEFAULT_COUNT : count == 0 ? Long.MAX_VALUE : count;
+        return GroupInfo.prefetch(context) ? full(most, context) : null;
+    }
+
+    private static @Nullable String syntaxError(final Request request) {
+        final int words = request.argumentCount();
+        final boolean isComplete;
+        if (Keyword.STREAM.isAt(request, 1)) {
+            isComplete = words >= 3;
+        } else if (Keyword.GROUPS.isAt(request, 1)) {
+            isComplete = words == 3;
+        } else if (Keyword.CONSUMERS.isAt(request, 1)) {
+            isComplete = words == 4;
+        } else {
+            return Subcommands.unknown(request);
+        }
+        return isComplete ? null : Subcommands.wrongCount(request);
     }
 
     private static @Nullable String optionsError(final Request request) {
@@ -50,13 +85,14 @@ public final class InfoCommand {
             return null;
         }
         if (words != 6 || !Keyword.FULL.isAt(request, 3) || !Keyword.COUNT.isAt(request, 4)) {
-            return "ERR unknown subcommand or wrong number of arguments for '" + request.echo(1) + "'. Try XINFO HELP.";
+            return Subcommands.wrongOptions(request);
         }
         return Arguments.integer(request, 5) == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : null;
     }
 
     private static ReplyPlan summary(final Streams streams) {
-        final ReplyPlan plan = common(streams, 3).add(replies -> field(replies, "groups", 0));
+        final int groups = streams.groups().count();
+        final ReplyPlan plan = common(streams, 3).add(replies -> field(replies, "groups", groups));
         final byte[] snapshot = streams.tree().snapshot();
         for (final boolean isLast : new boolean[] {false, true}) {
             plan.add(replies -> replies.bulk(isLast ? "last-entry" : "first-entry"));
@@ -69,15 +105,14 @@ public final class InfoCommand {
         return plan;
     }
 
-    private static ReplyPlan full(final Streams streams, final long count) {
-        return common(streams, 2)
+    private static ReplyPlan full(final long count, final CommandContext context) {
+        final Streams streams = context.log().streams();
+        final ReplyPlan plan = common(streams, 2)
                 .add(replies -> replies.bulk("entries"))
                 .addMessages(new MessageRange(
                         streams.tree().snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false))
-                .add(replies -> {
-                    replies.bulk("groups");
-                    replies.arrayHeader(0);
-                });
+                .add(replies -> replies.bulk("groups"));
+        return new GroupInfo(context).full(count).addTo(plan);
     }
 
     private static ReplyPlan common(final Streams streams, final int furtherFields) {

@@ -49,6 +49,18 @@ final class MessageRange implements ReplyPlan.Step {
         return range;
     }
 
+    /** A live message, without an array around it. The ID must not change until it is written. */
+    static MessageRange single(final byte[] snapshot, final StreamId id) {
+        final MessageRange range = new MessageRange(snapshot, id, id, 1, false);
+        range.isArray = false;
+        return range;
+    }
+
+    @Override
+    public boolean readsLog() {
+        return true;
+    }
+
     int snapshotBytes() {
         return snapshot.length;
     }

@@ -13,11 +13,19 @@ final class ReplyPlan {
     interface Step {
         /** Writes at least a piece. The output has room. Returns whether the step is complete. */
         boolean write(CommandContext context);
+
+        default boolean readsLog() {
+            return false;
+        }
     }
 
     private final ArrayDeque<Step> steps = new ArrayDeque<>(4);
     private int bytes;
     private boolean hasMessages;
+
+    static ReplyPlan error(final String error) {
+        return new ReplyPlan().add(replies -> replies.error(error));
+    }
 
     /** Adds a part of at most {@link ReplyOutput#LEAST_ROOM_BYTES}. */
     ReplyPlan add(final Consumer<Replies> part) {
@@ -35,9 +43,13 @@ final class ReplyPlan {
     }
 
     ReplyPlan addMessages(final MessageRange range) {
-        bytes += STEP_BYTES + range.snapshotBytes();
-        hasMessages = true;
-        steps.add(range);
+        return addStep(range, range.snapshotBytes());
+    }
+
+    ReplyPlan addStep(final Step step, final int arrayBytes) {
+        bytes += STEP_BYTES + arrayBytes;
+        hasMessages |= step.readsLog();
+        steps.add(step);
         return this;
     }
 
@@ -66,7 +78,7 @@ final class ReplyPlan {
             if (step.write(context)) {
                 steps.removeFirst();
             }
-            if (step instanceof MessageRange
+            if (step.readsLog()
                     && !context.log().streams().reader().maySeek()) {
                 break;
             }

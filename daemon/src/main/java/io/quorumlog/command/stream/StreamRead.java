@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.BlockedReaders;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplicatedLog;
@@ -30,6 +31,7 @@ final class StreamRead implements ActiveCommand {
     private final ReplicatedLog log;
     private final @Nullable StreamWatch watch;
 
+    private BlockedReaders.@Nullable Reader reader;
     private State state = State.BLOCKED;
     private ReplyPlan plan = new ReplyPlan();
     private long planIndex;
@@ -88,6 +90,7 @@ final class StreamRead implements ActiveCommand {
     @Override
     public void resume() {
         pollNs = NEVER;
+        unpark();
         State before;
         do {
             before = state;
@@ -144,11 +147,20 @@ final class StreamRead implements ActiveCommand {
             end(State.OVER);
         } else if (log.leaderId() != 0) {
             giveUpNs = NEVER;
-            pollNs = isReady ? NEVER : log.nowNs() + StreamChecks.POLL_NS;
+            if (reader == null) {
+                reader = context.node().blockedReaders().newReader(watch.names(), null, context::wake);
+            }
+            reader.park(isReady ? watch.deadlineNs() : log.nowNs() + StreamChecks.POLL_NS);
         } else if (giveUpNs == NEVER) {
             giveUpNs = log.nowNs() + log.uncertainAfterNs();
         } else if (log.nowNs() >= giveUpNs) {
             giveUp();
+        }
+    }
+
+    private void unpark() {
+        if (reader != null) {
+            reader.leave();
         }
     }
 
@@ -176,6 +188,7 @@ final class StreamRead implements ActiveCommand {
 
     private void end(final State last) {
         state = last;
+        unpark();
         context.node().readMemory().resize(heldBytes, 0);
         heldBytes = 0;
     }
@@ -199,6 +212,17 @@ final class StreamRead implements ActiveCommand {
     @Override
     public boolean isBlocked() {
         return state == State.BLOCKED;
+    }
+
+    @Override
+    public boolean isParked() {
+        return reader != null && reader.isParked();
+    }
+
+    /** One message can wake many readers, which must not all be served before the writers. */
+    @Override
+    public boolean hasNewEntries() {
+        return reader != null && state == State.COMMITTING && log.commitIndex() >= planIndex;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.Replies;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** XREAD: its arguments, from which {@link StreamRead} has the reply planned, again and again while it blocks. */
 public final class StreamWatch {
-    private static final long NOT_BLOCKING = -1;
     private static final long NO_VERSION = -1;
 
     private enum Start {
@@ -30,8 +28,7 @@ public final class StreamWatch {
     private record Source(UnsafeBuffer name, Start start, StreamId after) {}
 
     private final List<Source> sources = new ArrayList<>();
-    private long count;
-    private long blockMs = NOT_BLOCKING;
+    private final ReadArguments arguments = new ReadArguments();
     private long untilNs;
     private int bytes;
 
@@ -49,46 +46,18 @@ public final class StreamWatch {
         if (refusal != null) {
             return refusal;
         }
-        watch.untilNs = watch.blockMs == NOT_BLOCKING
-                ? context.arrivedNs()
-                : ReadOptions.blocksUntilNs(context.arrivedNs(), watch.blockMs);
+        watch.untilNs = watch.arguments.untilNs(context.arrivedNs());
         return StreamRead.watch(watch, context);
     }
 
     private @Nullable String parse(final Request request) {
-        for (int at = 1; at < request.argumentCount(); at += 2) {
-            if (Keyword.STREAMS.hasValueAt(request, at)) {
-                return parseSources(request, at + 1);
-            } else if (Keyword.BLOCK.hasValueAt(request, at)) {
-                blockMs = Arguments.integer(request, at + 1);
-                if (blockMs < 0) {
-                    return blockMs == Arguments.NOT_AN_INTEGER
-                            ? "ERR timeout is not an integer or out of range"
-                            : "ERR timeout is negative";
-                }
-            } else if (Keyword.COUNT.hasValueAt(request, at)) {
-                count = Arguments.integer(request, at + 1);
-                if (count == Arguments.NOT_AN_INTEGER) {
-                    return Arguments.INVALID_INTEGER;
-                }
-            } else if (Keyword.NOACK.isAt(request, at)) {
-                return "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.";
-            } else if (Keyword.GROUP.hasValueAt(request, at) && at + 2 < request.argumentCount()) {
-                return "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.";
-            } else {
-                break;
-            }
-        }
-        return Arguments.SYNTAX_ERROR;
+        final String error = arguments.parse(request);
+        return error != null ? error : parseSources(request);
     }
 
-    private @Nullable String parseSources(final Request request, final int first) {
-        final int words = request.argumentCount() - first;
-        if (words % 2 != 0) {
-            return "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.";
-        }
-        for (int key = first; key < first + words / 2; key++) {
-            final int at = key + words / 2;
+    private @Nullable String parseSources(final Request request) {
+        for (int key = arguments.firstKey; key < arguments.firstKey + arguments.streams; key++) {
+            final int at = key + arguments.streams;
             final Start start = Arguments.is(request, at, '$')
                     ? Start.AFTER_LAST
                     : Arguments.is(request, at, '+') ? Start.AT_LAST : Start.AFTER_ID;
@@ -106,6 +75,10 @@ public final class StreamWatch {
             bytes += ReplyPlan.STEP_BYTES + request.argumentLength(key);
         }
         return null;
+    }
+
+    List<UnsafeBuffer> names() {
+        return sources.stream().map(Source::name).toList();
     }
 
     /** An estimate of its heap. */
@@ -134,7 +107,7 @@ public final class StreamWatch {
         return new ReplyPlan().add(header(found, isMap)).addAll(parts);
     }
 
-    private static Consumer<Replies> header(final int streams, final boolean isMap) {
+    static Consumer<Replies> header(final int streams, final boolean isMap) {
         if (streams == 0) {
             return Replies::nullArray;
         }
@@ -156,7 +129,7 @@ public final class StreamWatch {
         }
         final StreamId from = source.after().copy();
         from.increment();
-        return new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, count > 0 ? count : Long.MAX_VALUE, false);
+        return new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, arguments.count > 0 ? arguments.count : Long.MAX_VALUE, false);
     }
 
     /** Whether a new plan would differ from the last one. The table must be ready. Does not allocate. */

@@ -1,0 +1,151 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Replies;
+import io.quorumlog.stream.ConsumerRow;
+import io.quorumlog.stream.GroupRow;
+import io.quorumlog.stream.Groups;
+import io.quorumlog.stream.PendingCursor;
+import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.Streams;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What XINFO says about the selected stream's groups. */
+final class GroupInfo {
+    private record Delivery(StreamId id, long timeMs, long count) {}
+
+    private final Streams streams;
+    private final Groups groups;
+    private final GroupRow group;
+    private final ConsumerRow consumer;
+    private final EncodedReply out;
+    private final Replies replies;
+
+    GroupInfo(final CommandContext context) {
+        streams = context.log().streams();
+        groups = streams.groups();
+        group = groups.row();
+        consumer = groups.consumer();
+        out = new EncodedReply(context);
+        replies = out.replies;
+    }
+
+    /** Reads the nodes that the groups' lags need. Returns false if the rest must wait for the next iteration. */
+    static boolean prefetch(final CommandContext context) {
+        final Streams streams = context.log().streams();
+        final Groups groups = streams.groups();
+        final IdList positions = new IdList();
+        for (boolean has = groups.first(); has; has = groups.next()) {
+            positions.add(groups.row().lastId());
+        }
+        return Prefetch.of(context).run(positions, streams);
+    }
+
+    EncodedReply groups() {
+        replies.arrayHeader(groups.count());
+        for (boolean has = groups.first(); has && !out.isOverfull(); has = groups.next()) {
+            begin(6, group.name());
+            out.field("consumers", group.consumers());
+            out.field("pending", group.pending());
+            position();
+        }
+        return out;
+    }
+
+    /** Of the selected group. */
+    EncodedReply consumers() {
+        replies.arrayHeader((int) group.consumers());
+        for (boolean has = consumer.first(); has && !out.isOverfull(); has = consumer.next()) {
+            begin(3, consumer.name());
+            out.field("pending", consumer.pending());
+            out.field("idle", groups.idleMs(consumer.seenMs()));
+        }
+        return out;
+    }
+
+    /** @param most pending messages per group and per consumer */
+    EncodedReply full(final long most) {
+        replies.arrayHeader(groups.count());
+        for (boolean has = groups.first(); has && !out.isOverfull(); has = groups.next()) {
+            begin(7, group.name());
+            position();
+            pendingOfGroup(most);
+            fullConsumers(most);
+        }
+        return out;
+    }
+
+    private void begin(final int fields, final byte[] name) {
+        replies.mapHeader(fields);
+        replies.bulk("name");
+        replies.bulk(name);
+    }
+
+    private void position() {
+        replies.bulk("last-delivered-id");
+        out.id(group.lastId());
+        replies.bulk("entries-read");
+        if (group.entriesRead() == GroupRow.UNKNOWN_ENTRIES_READ) {
+            replies.nullBulk();
+        } else {
+            replies.integer(group.entriesRead());
+        }
+        out.field("lag", group.lag(streams.tree()));
+    }
+
+    private int beginPending(final long count, final long most) {
+        final int listed = (int) Math.min(count, most);
+        out.field("pel-count", count);
+        replies.bulk("pending");
+        replies.arrayHeader(listed);
+        return listed;
+    }
+
+    private void pendingOfGroup(final long most) {
+        final PendingCursor pending = groups.pending();
+        final ConsumerNames names = new ConsumerNames(groups);
+        pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        for (int left = beginPending(group.pending(), most); left > 0 && !out.isOverfull(); left--, pending.next()) {
+            replies.arrayHeader(4);
+            out.id(pending.id());
+            names.write(pending.consumer(), replies);
+            replies.integer(pending.deliveredMs());
+            replies.integer(pending.deliveries());
+        }
+    }
+
+    private void fullConsumers(final long most) {
+        final Map<Long, List<Delivery>> deliveries = out.isOverfull() ? Map.of() : oldestByConsumer(most);
+        replies.bulk("consumers");
+        replies.arrayHeader((int) group.consumers());
+        for (boolean has = consumer.first(); has && !out.isOverfull(); has = consumer.next()) {
+            begin(4, consumer.name());
+            out.field("seen-time", consumer.seenMs());
+            beginPending(consumer.pending(), most);
+            for (final Delivery delivery : deliveries.getOrDefault(consumer.number(), List.of())) {
+                replies.arrayHeader(3);
+                out.id(delivery.id());
+                replies.integer(delivery.timeMs());
+                replies.integer(delivery.count());
+            }
+        }
+    }
+
+    /** One pass serves all consumers. */
+    private Map<Long, List<Delivery>> oldestByConsumer(final long most) {
+        final Map<Long, List<Delivery>> deliveries = new HashMap<>();
+        final PendingCursor pending = groups.pending();
+        boolean has = pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        while (has) {
+            final List<Delivery> list = deliveries.computeIfAbsent(pending.consumer(), unused -> new ArrayList<>());
+            if (list.size() < most) {
+                list.add(new Delivery(pending.id().copy(), pending.deliveredMs(), pending.deliveries()));
+            }
+            has = list.size() < most ? pending.next() : pending.nextRun();
+        }
+        return deliveries;
+    }
+}

@@ -1,0 +1,32 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.stream.StreamTree;
+import io.quorumlog.stream.Streams;
+
+/**
+ * Reads the index nodes for many IDs, as many per iteration as the ration of disk reads allows. The command then finds them
+ * in a cache, and runs in one step. It keeps no results, so no change in between can make it wrong, and it always ends.
+ */
+final class Prefetch {
+    private int done;
+
+    /** The progress of the connection's current request. */
+    static Prefetch of(final CommandContext context) {
+        final Prefetch prefetch = context.state(Prefetch.class, unused -> new Prefetch());
+        prefetch.done = context.isRetry() ? prefetch.done : 0;
+        return prefetch;
+    }
+
+    /** Continues in the selected stream. Returns false if the rest must wait for the next iteration. */
+    boolean run(final IdList ids, final Streams streams) {
+        final StreamTree tree = streams.tree();
+        while (done < ids.size()) {
+            tree.rankFrom(ids.get(done++));
+            if (!streams.reader().maySeek()) {
+                break;
+            }
+        }
+        return done >= ids.size();
+    }
+}
