@@ -27,6 +27,7 @@ public final class CommandContext {
     private long retryAtNs;
     private boolean isSubscriber;
     private boolean mayBlock = true;
+    private boolean isDraft;
     private boolean hasQuit;
     private boolean wasRedirected;
     private boolean isRetry;
@@ -45,6 +46,20 @@ public final class CommandContext {
         this.output = output;
         this.replies = new Replies(output, node.traffic().errors());
         this.pending = new PendingReplies(maxPendingReplies, node.slots());
+    }
+
+    /** A context for the commands of this connection's transaction. Nothing blocks in it. The caller closes it. */
+    public CommandContext forDraft(final ReplyOutput heldOutput) {
+        final CommandContext inner = new CommandContext(node, connectionId, auth, heldOutput, 1);
+        inner.replies.speakResp3(replies.isResp3());
+        inner.mayBlock = false;
+        inner.isDraft = true;
+        return inner;
+    }
+
+    /** Whether the command runs within EXEC, which has checked its conditions, and holds back its reply. */
+    public boolean isDraft() {
+        return isDraft;
     }
 
     public NodeContext node() {
@@ -198,7 +213,7 @@ public final class CommandContext {
 
     /** Whether this node has all entries that were committed anywhere before the current request. */
     public boolean isFresh() {
-        return freshRead > 0 && log.freshRead() >= freshRead;
+        return isDraft || (freshRead > 0 && log.freshRead() >= freshRead);
     }
 
     /** Makes the current request wait until it {@link #isFresh}, or answers with an error if that takes too long. */
@@ -240,7 +255,7 @@ public final class CommandContext {
 
     public Transaction transaction() {
         if (transaction == null) {
-            transaction = new Transaction(node.transactionMemory());
+            transaction = new Transaction(node.transactionMemory(), node.readMemory());
         }
         return transaction;
     }

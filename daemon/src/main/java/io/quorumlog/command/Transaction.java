@@ -1,13 +1,20 @@
 package io.quorumlog.command;
 
+import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.codec.server.Request;
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The appends that a connection has queued since MULTI. Each is stored as {@code seq (8) | length (4) | payload}. */
+/**
+ * What a connection has queued since MULTI. An append is stored as {@code seq (8) | length (4) | payload}. Any other command
+ * has {@link #COMMAND} as its number, and the request in RESP as its payload.
+ */
 public final class Transaction {
     public static final int MAX_COMMANDS = 1000;
-    /** Of all payloads together, unless there is only one. */
+    /** Of all payloads and requests together, unless there is only one. */
     public static final int MAX_PAYLOAD_BYTES = 256 * 1024;
     /** As a condition: there is none. */
     public static final long UNCONDITIONAL = -1;
@@ -15,6 +22,7 @@ public final class Transaction {
     /** As a condition: there are two that can't both hold. */
     private static final long CONTRADICTORY = -2;
 
+    private static final long COMMAND = -1;
     private static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES;
 
     /** Receives the queued appends in order. */
@@ -24,6 +32,7 @@ public final class Transaction {
     }
 
     private final TransactionMemory memory;
+    private final WatchedKeys watched;
     private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
     private byte[] bytes = TransactionMemory.NOTHING;
 
@@ -31,8 +40,11 @@ public final class Transaction {
     private boolean isSupported;
     private @Nullable String failure;
     private long beganNs;
-    private int count;
+    private int appends;
     private int payloadBytes;
+    private int commands;
+    private int commandBytes;
+    private int attempts;
     private long condition;
 
     private long writer;
@@ -41,8 +53,9 @@ public final class Transaction {
     private int firstSeqPosition;
     private int lastSeqPosition;
 
-    Transaction(final TransactionMemory memory) {
+    Transaction(final TransactionMemory memory, final ReadMemory readMemory) {
         this.memory = memory;
+        watched = new WatchedKeys(readMemory);
     }
 
     /** If MULTI is not supported, all commands until EXEC must be refused too. */
@@ -51,8 +64,11 @@ public final class Transaction {
         isSupported = supported;
         failure = null;
         beganNs = nowNs;
-        count = 0;
+        appends = 0;
         payloadBytes = 0;
+        commands = 0;
+        commandBytes = 0;
+        attempts = 0;
         condition = UNCONDITIONAL;
         writer = 0;
         firstSeq = 0;
@@ -74,14 +90,10 @@ public final class Transaction {
             final int offset,
             final int length,
             final long nowNs) {
-        final String violation = violation(newWriter, seq, length);
-        if (violation != null) {
-            abort(violation);
-        }
-        if (failure != null) {
+        if (isAborted(violation(newWriter, seq, length))) {
             return true;
         }
-        final int at = count * HEADER_LENGTH + payloadBytes;
+        final int at = usedBytes();
         if (!ensure(at + HEADER_LENGTH + length, nowNs)) {
             return false;
         }
@@ -95,21 +107,57 @@ public final class Transaction {
             if (writer == 0) {
                 writer = newWriter;
                 firstSeq = seq;
-                firstSeqPosition = count;
+                firstSeqPosition = appends;
             }
             lastSeq = seq;
-            lastSeqPosition = count;
+            lastSeqPosition = appends;
         }
-        count++;
+        appends++;
         payloadBytes += length;
         return true;
     }
 
+    /** Like {@link #add}, for any other command. */
+    public boolean addCommand(final Request request, final long nowNs) {
+        int length = ReplyWriter.headerLength(request.argumentCount());
+        for (int i = 0; i < request.argumentCount(); i++) {
+            length += ReplyWriter.bulkLength(request.argumentLength(i));
+        }
+        if (isAborted(violation(0, 0, length))) {
+            return true;
+        }
+        int at = usedBytes();
+        if (!ensure(at + HEADER_LENGTH + length, nowNs)) {
+            return false;
+        }
+        buffer.putLong(at, COMMAND);
+        buffer.putInt(at + Long.BYTES, length);
+        at += HEADER_LENGTH;
+        at += ReplyWriter.arrayHeader(buffer, at, request.argumentCount());
+        for (int i = 0; i < request.argumentCount(); i++) {
+            at += ReplyWriter.bulk(buffer, at, request.buffer(), request.argumentOffset(i), request.argumentLength(i));
+        }
+        commands++;
+        commandBytes += length;
+        return true;
+    }
+
+    private boolean isAborted(final @Nullable String violation) {
+        if (violation != null) {
+            abort(violation);
+        }
+        return failure != null;
+    }
+
+    private int usedBytes() {
+        return (appends + commands) * HEADER_LENGTH + payloadBytes + commandBytes;
+    }
+
     private @Nullable String violation(final long newWriter, final long seq, final int length) {
-        if (count == MAX_COMMANDS) {
+        if (appends + commands == MAX_COMMANDS) {
             return "a transaction is limited to " + MAX_COMMANDS + " commands; nothing was appended";
         }
-        if (count > 0 && payloadBytes + length > MAX_PAYLOAD_BYTES) {
+        if (appends + commands > 0 && payloadBytes + commandBytes + length > MAX_PAYLOAD_BYTES) {
             return "the payloads of a transaction are limited to 256 KiB (" + MAX_PAYLOAD_BYTES
                     + " bytes) in total; nothing was appended";
         }
@@ -131,22 +179,37 @@ public final class Transaction {
         return true;
     }
 
-    public void forEach(final Visitor visitor) {
-        for (int i = 0, at = 0; i < count; i++) {
-            final int length = buffer.getInt(at + Long.BYTES);
-            visitor.onAppend(buffer.getLong(at), buffer, at + HEADER_LENGTH, length, i == count - 1);
-            at += HEADER_LENGTH + length;
+    public void forEachAppend(final Visitor visitor) {
+        for (int left = appends, at = 0; left > 0; at += HEADER_LENGTH + lengthAt(at)) {
+            if (buffer.getLong(at) != COMMAND) {
+                visitor.onAppend(buffer.getLong(at), buffer, at + HEADER_LENGTH, lengthAt(at), --left == 0);
+            }
         }
     }
 
+    /** The queued requests in order, with null for each append. */
+    public List<@Nullable DirectBuffer> requests() {
+        final List<@Nullable DirectBuffer> requests = new ArrayList<>(appends + commands);
+        for (int at = 0; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
+            requests.add(
+                    buffer.getLong(at) == COMMAND ? new UnsafeBuffer(bytes, at + HEADER_LENGTH, lengthAt(at)) : null);
+        }
+        return requests;
+    }
+
+    private int lengthAt(final int at) {
+        return buffer.getInt(at + Long.BYTES);
+    }
+
     /** Makes EXEC fail, with the first reason given. */
-    void abort(final String reason) {
+    public void abort(final String reason) {
         failure = failure == null ? reason : failure;
         release();
     }
 
     public void end() {
         isOpen = false;
+        watched.clear();
         release();
     }
 
@@ -173,10 +236,29 @@ public final class Transaction {
         return beganNs;
     }
 
-    public int count() {
-        return count;
+    public WatchedKeys watched() {
+        return watched;
     }
 
+    public int appends() {
+        return appends;
+    }
+
+    /** Whether it has other commands than appends. */
+    public boolean hasCommands() {
+        return commands > 0;
+    }
+
+    /** How often EXEC has stopped because it had to read too much from the disk. */
+    public int attempts() {
+        return attempts;
+    }
+
+    public int countAttempt() {
+        return ++attempts;
+    }
+
+    /** Of the appends. */
     public int payloadBytes() {
         return payloadBytes;
     }

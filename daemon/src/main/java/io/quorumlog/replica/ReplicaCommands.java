@@ -179,7 +179,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long commitIndex() {
-        return raft.commitIndex();
+        return proposer.draft().isOpen() ? Long.MAX_VALUE : raft.commitIndex();
     }
 
     @Override
@@ -244,6 +244,9 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long confirmedRead() {
+        if (proposer.draft().isOpen()) {
+            return Long.MAX_VALUE;
+        }
         final long read = raft.confirmedRead();
         trace.onReadConfirmed(read);
         return read;

@@ -26,8 +26,9 @@ import io.quorumlog.command.stream.InfoCommand;
 import io.quorumlog.command.stream.KeyCommands;
 import io.quorumlog.command.stream.RangeCommands;
 import io.quorumlog.command.stream.StreamWatch;
+import io.quorumlog.command.stream.TransactionConditions;
+import io.quorumlog.command.transaction.TransactionCommands;
 import io.quorumlog.command.writer.AppendOnceCommands;
-import io.quorumlog.command.writer.TransactionCommands;
 import io.quorumlog.command.writer.WriterCommands;
 import java.util.concurrent.TimeUnit;
 
@@ -37,10 +38,12 @@ final class CommandDispatcher {
 
     /** @param command null if the request names none */
     static Outcome dispatch(final Command command, final Request request, final CommandContext context) {
-        if (command != null && command.is(CommandFlag.PIPELINED) && refusal(command, request, context) == null) {
-            return context.isInTransaction() && command.payloadArgument() > 0
-                    ? TransactionCommands.queue(command, request, context)
-                    : run(command, request, context);
+        final boolean isQueued =
+                context.isInTransaction() && command != null && !command.is(CommandFlag.ALLOWED_IN_MULTI);
+        if (command != null
+                && (isQueued || command.is(CommandFlag.PIPELINED))
+                && refusal(command, request, context) == null) {
+            return isQueued ? TransactionCommands.queue(command, request, context) : run(command, request, context);
         }
         // All other commands wait for earlier replies, so that a read after an append sees the entry.
         final Outcome turn = context.replyTurn();
@@ -80,11 +83,11 @@ final class CommandDispatcher {
     /** Starts the reply to a request whose text is too long to buffer. */
     static void beginLongText(final Request request, final CommandContext context, final LongText text) {
         final String refusal = refusal(request.command(), request, context);
-        if (refusal == null) {
+        if (refusal == null && !context.isInTransaction()) {
             ConnectionCommands.beginEcho(context);
             text.answer(request.argumentLength(1));
         } else {
-            context.fail(refusal);
+            context.fail(refusal != null ? refusal : TransactionCommands.LONG_TEXT);
             text.skip(request.argumentLength(1));
         }
     }
@@ -149,10 +152,10 @@ final class CommandDispatcher {
             case QUIT -> ConnectionCommands.quit(context);
             case HELLO -> HelloCommand.hello(request, context);
             case MULTI -> TransactionCommands.multi(context);
-            case EXEC -> TransactionCommands.exec(context);
+            case EXEC -> TransactionCommands.exec(request, context, CommandDispatcher::run);
             case DISCARD -> TransactionCommands.discard(context);
-            case WATCH -> TransactionCommands.watch(context);
-            case UNWATCH -> context.ok();
+            case WATCH -> TransactionConditions.watch(request, context);
+            case UNWATCH -> TransactionConditions.unwatch(context);
             case SENTINEL -> SentinelCommands.sentinel(request, context);
             case ROLE -> SentinelCommands.role(context);
             case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->

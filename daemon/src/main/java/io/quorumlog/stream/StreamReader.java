@@ -5,6 +5,8 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.table.Proposer;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +21,13 @@ public final class StreamReader {
     private static final int NEAR_ENTRIES = 64;
 
     private final ReplicaLog log;
+    private final Proposer proposer;
     private final int seeksPerIteration;
     private final EntryCursor messages = new EntryCursor(1);
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
+    private final Pointers drafted = new Pointers();
     private int seeks;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
@@ -33,13 +37,19 @@ public final class StreamReader {
         long term;
     }
 
-    StreamReader(final ReplicaLog log, final int seeksPerIteration) {
+    StreamReader(final ReplicaLog log, final Proposer proposer, final int seeksPerIteration) {
         this.log = log;
+        this.proposer = proposer;
         this.seeksPerIteration = seeksPerIteration;
     }
 
     void onIteration() {
         seeks = 0;
+    }
+
+    /** Allows more reads in this iteration; a negative number takes that back. */
+    public void allow(final int reads) {
+        seeks -= reads;
     }
 
     /** Whether a further lookup should start in this iteration. */
@@ -59,6 +69,10 @@ public final class StreamReader {
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     Pointers node(final long index) {
+        if (index > log.lastIndex() && proposer.draft().isOpen()) {
+            final DirectBuffer payload = proposer.draft().payload(index);
+            return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
+        }
         checkStored(index);
         final int slot = (int) ((index * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - CACHE_BITS));
         CachedNode cached = cache[slot];

@@ -24,6 +24,7 @@ public final class StreamWriter {
     private final Proposer proposer;
     private final StreamRow stream;
     private final StreamIndex index;
+    private final Watches watches;
     private final int maxMessageBytes;
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
@@ -36,11 +37,13 @@ public final class StreamWriter {
             final Proposer proposer,
             final StreamRow stream,
             final StreamIndex index,
+            final Watches watches,
             final int maxEntryBytes) {
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
         this.index = index;
+        this.watches = watches;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -131,6 +134,7 @@ public final class StreamWriter {
 
     /** No live message may be above {@code lastId}. */
     public void setIds(final StreamId lastId, final StreamId maxDeletedId, final long entriesAdded) {
+        watches.onChange();
         stream.lastId.set(lastId);
         stream.maxDeletedId.set(maxDeletedId);
         stream.entriesAdded = entriesAdded;
@@ -138,6 +142,9 @@ public final class StreamWriter {
 
     /** 0 means never. */
     public void expireAt(final long timeMs) {
+        if (timeMs != stream.expiresAtMs) {
+            watches.onChange();
+        }
         stream.expiresAtMs = timeMs;
         nextExpiryMs = timeMs == 0 ? nextExpiryMs : Math.min(nextExpiryMs, timeMs);
     }
@@ -148,6 +155,7 @@ public final class StreamWriter {
 
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
+        watches.onChange();
         index.drop(stream);
         proposer.delete(stream.buffer, stream.keyLength);
         stream.reset();
@@ -158,6 +166,7 @@ public final class StreamWriter {
         if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1))) {
             return false;
         }
+        watches.beforeDeleteAll();
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type);
         type.putByte(0, StreamIndex.TYPE);

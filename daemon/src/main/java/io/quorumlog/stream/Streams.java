@@ -22,6 +22,7 @@ public final class Streams {
     private final StreamIndex index;
     private final StreamWriter writer;
     private final StreamTree tree;
+    private final Watches watches;
     private final Row row = new Row();
     private long wallMs;
     private boolean mayExpire;
@@ -31,9 +32,10 @@ public final class Streams {
         this.log = log;
         this.table = table;
         rows = table.rows();
-        reader = new StreamReader(log, table.limits().streamSeeks());
+        reader = new StreamReader(log, proposer, table.limits().streamSeeks());
         index = new StreamIndex(table, proposer, reader);
-        writer = new StreamWriter(log, proposer, stream, index, maxEntryBytes);
+        watches = new Watches(rows, stream);
+        writer = new StreamWriter(log, proposer, stream, index, watches, maxEntryBytes);
         tree = new StreamTree(reader);
     }
 
@@ -138,6 +140,10 @@ public final class Streams {
 
     public StreamReader reader() {
         return reader;
+    }
+
+    public Watches watches() {
+        return watches;
     }
 
     public StreamWriter writer() {

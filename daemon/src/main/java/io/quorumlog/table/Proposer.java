@@ -28,6 +28,7 @@ public final class Proposer {
     private final Raft raft;
     private final ReplicaLog log;
     private final ReplicatedTable table;
+    private final Draft draft;
     private final TableEntryBuilder effects = new TableEntryBuilder();
     private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
@@ -38,6 +39,12 @@ public final class Proposer {
         this.raft = raft;
         this.log = log;
         this.table = table;
+        draft = new Draft(this, log, table);
+    }
+
+    /** While it is open, it takes all entries and changes, and no batch is open. */
+    public Draft draft() {
+        return draft;
     }
 
     /** Appends a client entry that needs no batch. Returns its index, or {@link Raft#NOT_ACCEPTED}. */
@@ -63,10 +70,10 @@ public final class Proposer {
             return true;
         }
         endBatch();
-        if (effectBytes > 0 && log.checkpointStart() == 0 && raft.acceptsProposals()) {
-            beginTable();
+        if (draft.isOpen()) {
+            return raft.acceptsProposals();
         }
-        if (!raft.acceptsProposals()) {
+        if (!prepare(effectBytes > 0)) {
             return false;
         }
         final int needed = bytes + EMPTY_TABLE_ENTRY_BYTES;
@@ -78,6 +85,14 @@ public final class Proposer {
         room = Math.max(0, size - needed);
         isOpen = true;
         return true;
+    }
+
+    /** Starts the table if it is needed for the first time. Returns whether Raft accepts proposals. */
+    boolean prepare(final boolean needsTable) {
+        if (needsTable && log.checkpointStart() == 0 && raft.acceptsProposals()) {
+            beginTable();
+        }
+        return raft.acceptsProposals();
     }
 
     private boolean takeRoom(final int bytes) {
@@ -116,30 +131,49 @@ public final class Proposer {
      * @param payload this method fills in its first eight bytes
      */
     public long appendReferenced(final byte kind, final MutableDirectBuffer payload, final int length) {
+        if (draft.isOpen()) {
+            return draft.append(kind, payload, length);
+        }
         payload.putLong(0, log.lastClientIndex(), LITTLE_ENDIAN);
         return raft.proposeInBatch(kind, true, payload, 0, length);
     }
 
     /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
     public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
+        if (draft.isOpen()) {
+            draft.put(row, keyLength, valueLength);
+            return;
+        }
         effects.add(TableEntry.PUT, row, 0, keyLength, valueLength);
         effects.setValue(row, keyLength, valueLength);
         table.rows().apply(TableEntry.PUT, row, 0, keyLength, valueLength);
     }
 
     public void delete(final DirectBuffer key, final int keyLength) {
+        if (draft.isOpen()) {
+            draft.delete(key, keyLength);
+            return;
+        }
         effects.add(TableEntry.DELETE, key, 0, keyLength, 0);
         table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
     }
 
     /** Deletes all rows whose key starts with the first byte of {@code type}. */
     public void clear(final DirectBuffer type) {
+        if (draft.isOpen()) {
+            draft.clear(type);
+            return;
+        }
         effects.add(TableEntry.CLEAR, type, 0, 1, 0);
         table.rows().apply(TableEntry.CLEAR, type, 0, 1, 0);
     }
 
     /** Overwrites the beginning of a row's value. */
     public void patch(final Row row, final DirectBuffer value, final int length) {
+        if (draft.isOpen()) {
+            draft.patch(row, value, length);
+            return;
+        }
         effects.add(TableEntry.PATCH, row.buffer(), row.keyOffset(), row.keyLength(), length);
         amendPatch(row, value, length);
     }

@@ -63,11 +63,11 @@ public enum Command {
             .first("after")
             .flags(IN_CLI)
             .help("[after]", "lists a page of writers: ID, name, last sequence number, last index")),
-    MULTI(arguments(0, 0).flags(PIPELINED).help("", "starts an atomic batch of appends")),
+    MULTI(arguments(0, 0).flags(PIPELINED).help("", "starts a transaction of appends and stream commands")),
     EXEC(arguments(0, 0)
             .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI)
-            .help("", "appends the whole batch or nothing, and returns the indexes")),
-    DISCARD(arguments(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the batch")),
+            .help("", "runs the transaction atomically, and returns all its replies")),
+    DISCARD(arguments(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the transaction")),
     READ(arguments(1, 7)
             .first("from")
             .flags(IN_CLI)
@@ -174,8 +174,8 @@ public enum Command {
 
     // Only Redis libraries send these, so HELP leaves them out.
     HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
-    WATCH(arguments(1, ANY)),
-    UNWATCH(arguments(0, 0)),
+    WATCH(arguments(1, ANY).flags(LEADER_ONLY, AS_IN_REDIS)),
+    UNWATCH(arguments(0, 0).flags(AS_IN_REDIS)),
     UNLINK(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
     EXISTS(arguments(1, ANY).flags(AS_IN_REDIS)),
     TYPE(arguments(1, 1).flags(AS_IN_REDIS)),

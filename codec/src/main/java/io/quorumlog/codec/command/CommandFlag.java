@@ -10,13 +10,13 @@ public enum CommandFlag {
     ADMIN_WITH_ARGUMENT,
     /** Its argument is echoed, in pieces if it is long. In an inline command it is the rest of the line. */
     ECHOES_TEXT,
-    /** It runs after MULTI, where appends are queued and all other commands are refused. */
+    /** It runs after MULTI, where all other commands are queued or refused. */
     ALLOWED_IN_MULTI,
     /** A RESP2 subscriber may send it. */
     ALLOWED_WHEN_SUBSCRIBED,
     /** Redis libraries send it when they connect, and quorumlog's own clients do not. */
     IDENTIFIES_LIBRARY,
-    /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. */
+    /** It is a Redis command for streams or keys, whose errors have the exact texts of Redis. MULTI queues it. */
     AS_IN_REDIS,
     /** The CLI completes and suggests it. */
     IN_CLI

@@ -39,11 +39,27 @@ public final class AddCommand {
     public static Outcome xadd(final Request request, final CommandContext context) {
         final AddCommand command = context.state(AddCommand.class, unused -> new AddCommand());
         final String error = command.parse(request);
+        command.isConditional &= !context.isDraft();
         if (error != null) {
             return context.fail(error);
         }
         final Outcome refusal = StreamChecks.write(request, context);
         return refusal != null ? refusal : command.run(request, context);
+    }
+
+    /** The error if the request has an IFLAST that fails now; otherwise null. An invalid request fails when it runs. */
+    static @Nullable String conflict(final Request request, final CommandContext context) {
+        final AddCommand command = context.state(AddCommand.class, unused -> new AddCommand());
+        if (command.parse(request) != null || !command.isConditional) {
+            return null;
+        }
+        final Streams streams = context.log().streams();
+        StreamChecks.select(request, 1, streams);
+        return command.conflict(streams.row().lastId());
+    }
+
+    private @Nullable String conflict(final StreamId last) {
+        return isConditional && expectedLast.compare(last) != 0 ? "CONFLICT last is " + last : null;
     }
 
     private @Nullable String parse(final Request request) {
@@ -137,8 +153,9 @@ public final class AddCommand {
     /** Completes {@link #id}, or returns why the selected stream can't take the message. */
     private @Nullable String refusal(final Streams streams, final boolean exists) {
         final StreamId last = streams.row().lastId();
-        if (isConditional && expectedLast.compare(last) != 0) {
-            return "CONFLICT last is " + last;
+        final String conflict = conflict(last);
+        if (conflict != null) {
+            return conflict;
         }
         if (last.compare(StreamId.MAX, StreamId.MAX) == 0) {
             return "ERR The stream has exhausted the last possible ID, unable to add more items";

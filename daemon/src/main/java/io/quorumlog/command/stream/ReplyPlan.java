@@ -61,6 +61,10 @@ final class ReplyPlan {
      * so that other readers can't starve it. Returns whether the reply is complete.
      */
     boolean write(final CommandContext context) {
+        if (hasMessages && context.output() instanceof HeldReplies held) {
+            held.add(this);
+            return true;
+        }
         while (!steps.isEmpty() && context.output().room() > 0) {
             final Step step = steps.getFirst();
             if (step.write(context)) {

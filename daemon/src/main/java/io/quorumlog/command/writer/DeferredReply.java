@@ -25,7 +25,7 @@ public final class DeferredReply {
         return read(replies -> replies.error(error), writer, seq, context);
     }
 
-    private static Outcome read(
+    static Outcome read(
             final Consumer<Replies> reply, final long writer, final long seq, final CommandContext context) {
         final Outcome turn = context.replyTurn();
         if (turn == Outcome.TAKEN) {

@@ -1,0 +1,93 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.ReplyOutput;
+import java.util.Arrays;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The output of a transaction's commands, held back until the transaction is committed. Replies with messages are held as
+ * plans, so they may be of any length, and may show messages that are not in the log yet.
+ */
+public final class HeldReplies implements ReplyOutput {
+    private final ReplyPlan plan = new ReplyPlan();
+    /** What follows the plan. */
+    private ExpandableArrayBuffer text = new ExpandableArrayBuffer();
+
+    private int textLength;
+    private int plannedTextBytes;
+
+    /** Takes over the steps of a reply. */
+    void add(final ReplyPlan reply) {
+        planText();
+        plan.addAll(reply);
+    }
+
+    private void planText() {
+        for (int at = 0; at < textLength; at += LEAST_ROOM_BYTES) {
+            final UnsafeBuffer piece = new UnsafeBuffer(
+                    Arrays.copyOfRange(text.byteArray(), at, Math.min(textLength, at + LEAST_ROOM_BYTES)));
+            plan.add(replies -> replies.bytes(piece, 0, piece.capacity()));
+        }
+        plannedTextBytes += textLength;
+        textLength = 0;
+    }
+
+    /** An estimate of its heap, which is its length unless it has messages. */
+    public int bytes() {
+        return plan.bytes() + plannedTextBytes + textLength;
+    }
+
+    public boolean hasMessages() {
+        return plan.hasMessages();
+    }
+
+    /** Returns all replies. They must have no messages. */
+    public byte[] text() {
+        return Arrays.copyOf(text.byteArray(), textLength);
+    }
+
+    /** To be called after the last reply, and before {@link #write}. */
+    public void finish() {
+        planText();
+        text = new ExpandableArrayBuffer(0);
+    }
+
+    /** Writes as much as the connection's output takes. Returns whether all is written. */
+    public boolean write(final CommandContext context) {
+        return plan.write(context);
+    }
+
+    @Override
+    public MutableDirectBuffer claim(final int length) {
+        text.checkLimit(textLength + length);
+        return text;
+    }
+
+    @Override
+    public int claimedOffset() {
+        return textLength;
+    }
+
+    @Override
+    public void commit(final int length) {
+        textLength += length;
+    }
+
+    @Override
+    public int room() {
+        return MAX_CLAIM_BYTES;
+    }
+
+    @Override
+    public boolean isOverfull() {
+        return false;
+    }
+
+    @Override
+    public void onSessionReady() {
+        // No session writes here.
+    }
+}

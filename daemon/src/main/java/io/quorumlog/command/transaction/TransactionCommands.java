@@ -1,0 +1,158 @@
+package io.quorumlog.command.transaction;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.codec.server.RespLimits;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Completion;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.Transaction;
+import io.quorumlog.command.stream.TransactionConditions;
+import io.quorumlog.command.writer.BatchAppends;
+import io.quorumlog.status.LevelMessages;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * MULTI, EXEC and DISCARD. Below its feature level, MULTI is refused, and so is every command until EXEC or DISCARD.
+ * Otherwise a library's transaction would fail with its entries in the log.
+ */
+public final class TransactionCommands {
+    public static final String LONG_TEXT =
+            "ERR in a transaction, the text may have at most " + RespLimits.LONG_TEXT_BYTES + " bytes";
+
+    private static final long MEMORY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** Runs a command as it runs outside of a transaction. */
+    public interface Handlers {
+        Outcome run(Command command, Request request, CommandContext context);
+    }
+
+    private TransactionCommands() {}
+
+    /** The error for a command that may not follow MULTI; null if it is to be queued. */
+    public static @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
+        if (!context.transaction().isSupported()) {
+            return "ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI";
+        }
+        return command == null || isQueued(command)
+                ? null
+                : "ERR '" + command.lowerCaseName()
+                        + "' is not allowed in a transaction, which is for appends and for stream and key commands";
+    }
+
+    private static boolean isQueued(final Command command) {
+        return switch (command) {
+            case WATCH -> false;
+            case PING, ECHO, SELECT -> true;
+            default -> command.payloadArgument() > 0 || command.is(CommandFlag.AS_IN_REDIS);
+        };
+    }
+
+    public static Outcome multi(final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
+        final boolean isSupported = log.nextLevel() >= Level.WRITERS || log.lastIndex() == 0;
+        final Outcome outcome = isSupported
+                ? Status.OK.send(context)
+                : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
+                        + " DISCARD. " + LevelMessages.needed(log.status(), "MULTI", Level.WRITERS));
+        if (outcome == Outcome.TAKEN) {
+            context.transaction().begin(isSupported, log.nowNs());
+        }
+        return outcome;
+    }
+
+    public static Outcome queue(final Command command, final Request request, final CommandContext context) {
+        final boolean isAppend = command.payloadArgument() > 0;
+        final String error = isAppend ? BatchAppends.syntax(command, request) : null;
+        if (error != null) {
+            return context.fail(error);
+        }
+        if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        final boolean isQueued = isAppend
+                ? BatchAppends.queue(command, request, context)
+                : context.transaction().addCommand(request, context.log().nowNs());
+        return isQueued ? Status.QUEUED.send(context) : context.retryIn(MEMORY_POLL_NS);
+    }
+
+    public static Outcome exec(final Request request, final CommandContext context, final Handlers handlers) {
+        if (!context.isInTransaction()) {
+            return context.fail("ERR EXEC without MULTI");
+        }
+        return endIfTaken(
+                context.pending().isFull() ? Outcome.AFTER_FREE_SLOT : run(request, context, handlers), context);
+    }
+
+    private static Outcome run(final Request exec, final CommandContext context, final Handlers handlers) {
+        final Transaction transaction = context.transaction();
+        if (!transaction.isSupported()) {
+            return context.fail("EXECABORT transactions are not supported: nothing was executed");
+        }
+        if (transaction.failure() != null) {
+            return context.fail("EXECABORT " + transaction.failure());
+        }
+        Outcome refusal = transaction.appends() == 0 ? null : BatchAppends.refusal(context);
+        if (refusal == null && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
+            refusal = TransactionConditions.readiness(exec, context);
+        }
+        if (refusal != null) {
+            return refusal;
+        }
+        if (transaction.watched().hasChanged(context.log())) {
+            return BatchAppends.refuse(Replies::nullArray, context);
+        }
+        if (transaction.hasCommands()) {
+            return new TransactionRun(context, handlers).run();
+        }
+        return transaction.appends() == 0 ? Status.EMPTY_ARRAY.send(context) : BatchAppends.append(context);
+    }
+
+    public static Outcome discard(final CommandContext context) {
+        return context.isInTransaction()
+                ? endIfTaken(Status.OK.send(context), context)
+                : context.fail("ERR DISCARD without MULTI");
+    }
+
+    private static Outcome endIfTaken(final Outcome outcome, final CommandContext context) {
+        if (outcome == Outcome.TAKEN) {
+            context.transaction().end();
+        }
+        return outcome;
+    }
+
+    /** A reply that is known at once. It takes a slot, so that the next batch need not wait for this one's commit. */
+    private enum Status implements Completion {
+        OK,
+        QUEUED,
+        EMPTY_ARRAY;
+
+        Outcome send(final CommandContext context) {
+            if (context.replyTurn() == Outcome.TAKEN) {
+                complete(context.pending(), context);
+            } else if (context.pending().isFull()) {
+                return Outcome.AFTER_FREE_SLOT;
+            } else {
+                context.pending().add(this, 0, 0);
+            }
+            return Outcome.TAKEN;
+        }
+
+        @Override
+        public boolean complete(final PendingReplies slot, final CommandContext context) {
+            switch (this) {
+                case OK -> context.replies().ok();
+                case QUEUED -> context.replies().queued();
+                case EMPTY_ARRAY -> context.replies().arrayHeader(0);
+            }
+            return true;
+        }
+    }
+}

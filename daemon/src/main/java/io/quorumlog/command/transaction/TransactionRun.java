@@ -1,0 +1,196 @@
+package io.quorumlog.command.transaction;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.codec.server.RequestParser;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Transaction;
+import io.quorumlog.command.stream.HeldReplies;
+import io.quorumlog.command.stream.TransactionConditions;
+import io.quorumlog.command.writer.BatchAppends;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.status.Traffic;
+import io.quorumlog.stream.StreamReader;
+import io.quorumlog.table.Draft;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link Draft}, and
+ * reply to {@link HeldReplies}. The draft is appended only if all of them have ended within the limits.
+ */
+final class TransactionRun {
+    private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
+
+    /** Of SCANs, and of the further parts of commands that take several iterations outside of a transaction. */
+    private static final int MAX_SLOW_STEPS = 256;
+
+    /** Each attempt may read this many more nodes than the one before it, whose nodes are in a cache by then. */
+    private static final int READS_PER_ATTEMPT = 256;
+
+    private static final int MAX_ATTEMPTS = 8;
+
+    private final CommandContext context;
+    private final ReplicatedLog log;
+    private final Transaction transaction;
+    private final TransactionCommands.Handlers handlers;
+    private final Draft draft;
+    private final StreamReader reader;
+    private final List<@Nullable DirectBuffer> requests;
+    private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
+    private final HeldReplies replies = new HeldReplies();
+    private int slowSteps;
+
+    TransactionRun(final CommandContext context, final TransactionCommands.Handlers handlers) {
+        this.context = context;
+        this.handlers = handlers;
+        log = context.log();
+        transaction = context.transaction();
+        draft = log.proposer().draft();
+        reader = log.streams().reader();
+        requests = transaction.requests();
+        parser.holdLarge(true);
+    }
+
+    Outcome run() {
+        if (!reader.maySeek()) {
+            return context.retryIn(1);
+        }
+        boolean mayChange = transaction.appends() > 0;
+        for (final DirectBuffer queued : requests) {
+            if (queued != null) {
+                final Request request = parse(queued);
+                final Outcome refusal = refusal(request);
+                if (refusal != null) {
+                    return refusal;
+                }
+                mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
+            }
+        }
+        final int effectBytes = BatchAppends.effectBytes(transaction);
+        return draft.open(mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes)
+                ? runOnDraft()
+                : Outcome.AFTER_APPENDS_RESUME;
+    }
+
+    private @Nullable Outcome refusal(final Request request) {
+        // The user's permissions may have changed since the command was queued.
+        final String denial = context.auth().refusal(request.command(), request.argumentCount());
+        if (denial != null) {
+            return context.fail(denial);
+        }
+        final String conflict = TransactionConditions.conflict(request, context);
+        return conflict == null ? null : BatchAppends.refuse(reply -> reply.error(conflict), context);
+    }
+
+    private Outcome runOnDraft() {
+        final Traffic traffic = context.node().traffic();
+        final long appendsBefore = traffic.appends();
+        final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
+        final CommandContext inner = context.forDraft(replies);
+        reader.allow(extraReads);
+        final Outcome failure = runAll(inner);
+        reader.allow(-extraReads);
+        inner.close();
+        // The handlers have counted their messages as acknowledged, which they are not yet.
+        final int messages = (int) (traffic.appends() - appendsBefore);
+        traffic.countAppends(-messages);
+
+        if (failure != null) {
+            draft.discard();
+            return failure;
+        }
+        final TransactionReply reply =
+                new TransactionReply(replies, requests.size(), messages + transaction.appends(), context);
+        if (!reply.takeMemory()) {
+            draft.discard();
+            return abort("too many long replies are in progress; try again");
+        }
+        final boolean hasChanges = !draft.isEmpty();
+        draft.propose(() -> BatchAppends.appendReserved(false, context));
+        return reply.queue(hasChanges);
+    }
+
+    /** Returns null if all commands have run. */
+    private @Nullable Outcome runAll(final CommandContext inner) {
+        inner.replies().arrayHeader(requests.size());
+        long appendIndex = log.lastIndex();
+        for (final DirectBuffer queued : requests) {
+            if (queued == null) {
+                inner.replies().integer(++appendIndex);
+                continue;
+            }
+            final Outcome failure = runCommand(parse(queued), inner);
+            if (failure != null) {
+                return failure;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Outcome runCommand(final Request request, final CommandContext inner) {
+        final Command command = request.command();
+        Outcome outcome;
+        do {
+            outcome = handlers.run(command, request, inner);
+            inner.onAttempt(outcome == Outcome.TAKEN);
+            inner.pending().answer(inner);
+            slowSteps += outcome != Outcome.TAKEN || command == Command.SCAN ? 1 : 0;
+            final String limit = brokenLimit();
+            if (limit != null) {
+                return abort(limit);
+            }
+            if (!reader.maySeek()) {
+                return transaction.countAttempt() < MAX_ATTEMPTS
+                        ? context.retryIn(1)
+                        : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
+                                + " index nodes from the disk; nothing was executed");
+            }
+        } while (outcome == Outcome.AFTER_PAUSE);
+        if (outcome == Outcome.AFTER_APPENDS_RESUME) {
+            return outcome;
+        }
+        return outcome == Outcome.TAKEN && inner.pending().isEmpty() && inner.active() == null
+                ? null
+                : abort("'" + command.lowerCaseName() + "' would have to wait; nothing was executed");
+    }
+
+    private @Nullable String brokenLimit() {
+        if (draft.effectBytes() > Draft.MAX_EFFECT_BYTES) {
+            return limit("the rows that a transaction changes are", Draft.MAX_EFFECT_BYTES);
+        }
+        // A single step fits a batch, even if its message is larger than a batch of several.
+        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || slowSteps > 0)) {
+            return limit("the log entries of a transaction are", Draft.MAX_BATCH_BYTES);
+        }
+        if (replies.bytes() > MAX_REPLY_BYTES) {
+            return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
+        }
+        return slowSteps > MAX_SLOW_STEPS
+                ? "a transaction is limited to " + MAX_SLOW_STEPS
+                        + " SCANs and further parts of long commands; nothing was executed"
+                : null;
+    }
+
+    private static String limit(final String subject, final int bytes) {
+        return subject + " limited to " + bytes / 1024 + " KiB; nothing was executed";
+    }
+
+    /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
+    private Outcome abort(final String reason) {
+        transaction.abort(reason);
+        return context.fail("EXECABORT " + reason);
+    }
+
+    private Request parse(final DirectBuffer queued) {
+        if (parser.parse(queued, 0, queued.capacity()) != RequestParser.Result.REQUEST) {
+            throw Invariant.impossible("a queued request is malformed");
+        }
+        return parser.request();
+    }
+}
