@@ -124,6 +124,16 @@ public interface ReplicatedLog {
      */
     long connectedMembers();
 
+    /**
+     * On a leader, the number of connected voters apart from itself that have reported to store the log up to an index.
+     *
+     * @param mustBeFlushed whether members with {@code durability=page-cache} are left out
+     */
+    int followersWith(long index, boolean mustBeFlushed);
+
+    /** The index up to which this node's log is flushed; negative with {@code durability=page-cache}. */
+    long flushedIndex();
+
     /** Changes whenever the members, their addresses or their right to vote may have changed. */
     int membersVersion();
 

@@ -392,6 +392,11 @@ public final class EventLoop implements AutoCloseable {
         return links.isEncrypted(member);
     }
 
+    /** Whether a connected member has {@code durability=page-cache}. Loop thread only. */
+    public boolean isOnPageCache(final int member) {
+        return links.isOnPageCache(member);
+    }
+
     /** Returns the number of connected clients. Loop thread only. */
     public int clientConnections() {
         return clients.count() + (clientHandshaker == null ? 0 : clientHandshaker.pendingCount());

@@ -57,6 +57,11 @@ record NodeEnvironment(
     }
 
     @Override
+    public boolean isOnPageCache(final int member) {
+        return events.isOnPageCache(member);
+    }
+
+    @Override
     public int maxPeers() {
         return events.maxPeers();
     }

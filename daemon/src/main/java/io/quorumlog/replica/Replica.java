@@ -27,6 +27,7 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.StreamJanitor;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Checkpointer;
@@ -75,6 +76,7 @@ public final class Replica implements ReplicaPort {
     private final Checkpointer checkpointer;
     private final Streams streams;
     private final StreamJanitor janitor;
+    private final IdmpSweeper idmpSweeper;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -158,6 +160,7 @@ public final class Replica implements ReplicaPort {
         janitor = new StreamJanitor(raft, log, table, streams);
         checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
+        idmpSweeper = new IdmpSweeper(raft, table, proposer, streams);
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         commands = new ReplicaCommands(
@@ -354,6 +357,7 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         raft.fireTimers();
         table.onIteration();
+        idmpSweeper.onIteration(nowNs);
         janitor.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
@@ -415,7 +419,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy()) {
+        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy() || idmpSweeper.isBusy()) {
             return nowNs;
         }
         return Math.min(

@@ -229,6 +229,26 @@ final class ReplicaCommands implements ReplicatedLog {
     }
 
     @Override
+    public int followersWith(final long index, final boolean mustBeFlushed) {
+        final Membership members = directory.members();
+        int count = 0;
+        for (int i = 0; i < members.size(); i++) {
+            final int id = members.id(i);
+            final boolean counts = id != config.memberId()
+                    && members.isVoter(id)
+                    && isConnected(id)
+                    && !(mustBeFlushed && surroundings.isOnPageCache(id));
+            count += counts && raft.matchIndex(id) >= index ? 1 : 0;
+        }
+        return count;
+    }
+
+    @Override
+    public long flushedIndex() {
+        return config.durability().equals("fsync") ? raft.durableIndex() : -1;
+    }
+
+    @Override
     public int membersVersion() {
         return directory.version();
     }

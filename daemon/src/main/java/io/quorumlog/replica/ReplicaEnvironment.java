@@ -20,6 +20,11 @@ public interface ReplicaEnvironment {
         return false;
     }
 
+    /** Whether a connected member has {@code durability=page-cache}. */
+    default boolean isOnPageCache(final int member) {
+        return false;
+    }
+
     /** Number of currently connected clients. */
     long clientConnections();
 

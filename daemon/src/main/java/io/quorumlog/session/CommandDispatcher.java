@@ -19,6 +19,7 @@ import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.command.log.AppendCommands;
 import io.quorumlog.command.log.ReadCommand;
 import io.quorumlog.command.stream.AddCommand;
+import io.quorumlog.command.stream.ConfigCommand;
 import io.quorumlog.command.stream.DeleteCommands;
 import io.quorumlog.command.stream.EditCommands;
 import io.quorumlog.command.stream.ExpiryCommands;
@@ -27,6 +28,7 @@ import io.quorumlog.command.stream.KeyCommands;
 import io.quorumlog.command.stream.RangeCommands;
 import io.quorumlog.command.stream.StreamWatch;
 import io.quorumlog.command.stream.TransactionConditions;
+import io.quorumlog.command.stream.WaitCommand;
 import io.quorumlog.command.transaction.TransactionCommands;
 import io.quorumlog.command.writer.AppendOnceCommands;
 import io.quorumlog.command.writer.WriterCommands;
@@ -117,6 +119,7 @@ final class CommandDispatcher {
             case XLEN -> RangeCommands.xlen(request, context);
             case XTRIM -> EditCommands.xtrim(request, context);
             case XSETID -> EditCommands.xsetid(request, context);
+            case XCFGSET -> ConfigCommand.xcfgset(request, context);
             case XDEL -> DeleteCommands.xdel(request, context);
             case XINFO -> InfoCommand.xinfo(request, context);
             case DEL, UNLINK -> DeleteCommands.del(request, context);
@@ -156,6 +159,8 @@ final class CommandDispatcher {
             case DISCARD -> TransactionCommands.discard(context);
             case WATCH -> TransactionConditions.watch(request, context);
             case UNWATCH -> TransactionConditions.unwatch(context);
+            case WAIT -> WaitCommand.run(request, false, context);
+            case WAITAOF -> WaitCommand.run(request, true, context);
             case SENTINEL -> SentinelCommands.sentinel(request, context);
             case ROLE -> SentinelCommands.role(context);
             case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->

@@ -63,11 +63,11 @@ public final class StreamWriter {
         return message;
     }
 
-    /** Covers one {@link #add} and one {@link #trim}. Returns false if Raft accepts nothing now. */
-    public boolean reserveAdd(final int payloadLength) {
+    /** Covers one {@link #add}, one {@link #trim}, and other effects. Returns false if Raft accepts nothing now. */
+    public boolean reserveAdd(final int payloadLength, final int otherEffectBytes) {
         final int nodes = index.nodesForAdd(stream);
         final int listBytes = nodes * index.maxListBytes();
-        return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes());
+        return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes() + otherEffectBytes);
     }
 
     /** Covers this many calls of {@link #remove}. */

@@ -23,6 +23,7 @@ public final class Streams {
     private final StreamWriter writer;
     private final StreamTree tree;
     private final Watches watches;
+    private final IdmpRows idmp;
     private final Row row = new Row();
     private long wallMs;
     private boolean mayExpire;
@@ -37,6 +38,7 @@ public final class Streams {
         watches = new Watches(rows, stream);
         writer = new StreamWriter(log, proposer, stream, index, watches, maxEntryBytes);
         tree = new StreamTree(reader);
+        idmp = new IdmpRows(rows, proposer, stream);
     }
 
     /**
@@ -140,6 +142,10 @@ public final class Streams {
 
     public StreamReader reader() {
         return reader;
+    }
+
+    public IdmpRows idmp() {
+        return idmp;
     }
 
     public Watches watches() {

@@ -69,7 +69,7 @@ public final class Watches {
     }
 
     /** The selected stream is deleted, or changes in a way that its counters do not show. */
-    void onChange() {
+    public void onChange() {
         final Key key = keys.isEmpty() ? null : keys.get(selectedKey());
         if (key != null) {
             key.changes++;

@@ -306,6 +306,17 @@ class FakeLog implements ReplicatedLog {
     }
 
     @Override
+    public int followersWith(final long index, final boolean mustBeFlushed) {
+        return 0;
+    }
+
+    /** As with {@code durability=page-cache}. */
+    @Override
+    public long flushedIndex() {
+        return -1;
+    }
+
+    @Override
     public int membersVersion() {
         return 31 * members.hashCode() + learner;
     }

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XADD. It is pipelined, and allocates only for an error. An instance holds one connection's current arguments. */
+/** XADD. It is pipelined, and allocates only for an error or a duplicate. An instance holds one connection's current arguments. */
 public final class AddCommand {
     private static final String NOT_RISING =
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
@@ -33,6 +33,9 @@ public final class AddCommand {
     private boolean isConditional;
     private boolean mayCreate;
     private int firstField;
+
+    /** The position of IDMP or IDMPAUTO; 0 if there is none. */
+    private int idmpAt;
 
     private AddCommand() {}
 
@@ -55,7 +58,16 @@ public final class AddCommand {
         }
         final Streams streams = context.log().streams();
         StreamChecks.select(request, 1, streams);
-        return command.conflict(streams.row().lastId());
+        final DirectBuffer token = command.token(request, context);
+        return token != null && streams.idmp().find(token, command.id)
+                ? null
+                : command.conflict(streams.row().lastId());
+    }
+
+    private @Nullable DirectBuffer token(final Request request, final CommandContext context) {
+        return idmpAt == 0
+                ? null
+                : context.state(IdmpOptions.class, unused -> new IdmpOptions()).token(request, idmpAt, firstField);
     }
 
     private @Nullable String conflict(final StreamId last) {
@@ -66,6 +78,7 @@ public final class AddCommand {
         trim.reset();
         isConditional = false;
         mayCreate = true;
+        idmpAt = 0;
         int at = 2;
         while (at < request.argumentCount() && !Arguments.is(request, at, '*')) {
             final int taken = trim.parse(request, at);
@@ -82,12 +95,24 @@ public final class AddCommand {
                 }
                 isConditional = true;
                 at += 2;
+            } else if (IdmpOptions.length(request, at) > 0) {
+                final String error = idmpAt > 0
+                        ? "ERR syntax error, IDMP/IDMPAUTO specified multiple times"
+                        : IdmpOptions.error(request, at);
+                if (error != null) {
+                    return error;
+                }
+                idmpAt = at;
+                at += IdmpOptions.length(request, at);
             } else {
                 break;
             }
         }
         if (at < request.argumentCount() && !parseId(request, at)) {
             return Arguments.INVALID_ID;
+        }
+        if (idmpAt > 0 && at < request.argumentCount() && generated != Generated.ALL) {
+            return "ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs";
         }
         firstField = at + 1;
         final String error = trim.combinationError(false);
@@ -136,17 +161,24 @@ public final class AddCommand {
         if (!exists && !mayCreate) {
             return DeferredReply.read(Replies::nullBulk, context);
         }
+        final DirectBuffer token = token(request, context);
+        if (token != null && streams.idmp().find(token, id)) {
+            return DuplicateReply.queue(id, context);
+        }
         final String refusal = refusal(streams, exists);
         if (refusal != null) {
             return WriteReply.refuse(refusal, context);
         }
-        if (!writer.reserveAdd(length)) {
+        if (!writer.reserveAdd(length, token == null ? 0 : streams.idmp().effectBytes())) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         writeFields(request, writer.message(), writer.fieldsOffset());
         final long index = writer.add(id, length);
         writer.trim(trim.excess(streams));
         writer.store();
+        if (token != null) {
+            streams.idmp().remember(token, id, streams.nowMs());
+        }
         return WriteReply.ID.queue(index, id.ms(), id.sequence(), context);
     }
 
@@ -167,6 +199,9 @@ public final class AddCommand {
         }
         if (id.compare(last) <= 0) {
             return NOT_RISING;
+        }
+        if (idmpAt > 0 && !streams.hasRoom(true)) {
+            return ConfigCommand.noRoom(streams);
         }
         return streams.hasRoom(!exists)
                 ? null

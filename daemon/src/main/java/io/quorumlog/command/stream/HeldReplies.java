@@ -6,6 +6,7 @@ import java.util.Arrays;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The output of a transaction's commands, held back until the transaction is committed. Replies with messages are held as
@@ -33,6 +34,16 @@ public final class HeldReplies implements ReplyOutput {
         }
         plannedTextBytes += textLength;
         textLength = 0;
+    }
+
+    /** The error that the reply after this many {@link #bytes} consists of, if it says that a limit is reached. */
+    public @Nullable String limitError(final int bytesBefore) {
+        final int start = textLength - (bytes() - bytesBefore);
+        if (start < 0 || start == textLength || text.getByte(start) != '-') {
+            return null;
+        }
+        final String error = text.getStringWithoutLengthUtf8(start + 1, textLength - start - 1).strip();
+        return error.startsWith("OOM ") || error.startsWith("TOOBIG ") ? error : null;
     }
 
     /** An estimate of its heap, which is its length unless it has messages. */

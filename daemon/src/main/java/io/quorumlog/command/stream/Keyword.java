@@ -13,6 +13,10 @@ enum Keyword {
     FULL,
     GROUP,
     GT,
+    IDMP,
+    IDMPAUTO,
+    IDMP_DURATION,
+    IDMP_MAXSIZE,
     IFLAST,
     LIMIT,
     LT,
@@ -30,7 +34,7 @@ enum Keyword {
     XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.
-    private final byte[] word = name().getBytes(US_ASCII);
+    private final byte[] word = name().replace('_', '-').getBytes(US_ASCII);
 
     boolean isAt(final Request request, final int argument) {
         return request.argumentEqualsIgnoreCase(argument, word);

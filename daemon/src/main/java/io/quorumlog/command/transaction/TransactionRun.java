@@ -135,6 +135,7 @@ final class TransactionRun {
 
     private @Nullable Outcome runCommand(final Request request, final CommandContext inner) {
         final Command command = request.command();
+        final int bytesBefore = replies.bytes();
         Outcome outcome;
         do {
             outcome = handlers.run(command, request, inner);
@@ -151,13 +152,23 @@ final class TransactionRun {
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
                                 + " index nodes from the disk; nothing was executed");
             }
-        } while (outcome == Outcome.AFTER_PAUSE);
-        if (outcome == Outcome.AFTER_APPENDS_RESUME) {
-            return outcome;
+        } while (pauseNs(outcome, inner) == 1);
+        if (outcome == Outcome.AFTER_PAUSE || outcome == Outcome.AFTER_APPENDS_RESUME) {
+            return outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome;
+        }
+        // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
+        final String limitError = replies.limitError(bytesBefore);
+        if (limitError != null) {
+            return abort("Transaction discarded because of: " + limitError);
         }
         return outcome == Outcome.TAKEN && inner.pending().isEmpty() && inner.active() == null
                 ? null
                 : abort("'" + command.lowerCaseName() + "' would have to wait; nothing was executed");
+    }
+
+    /** A pause of 1 only divides work among iterations. A longer one waits for something else. */
+    private long pauseNs(final Outcome outcome, final CommandContext inner) {
+        return outcome == Outcome.AFTER_PAUSE ? outcome.deadlineNs(inner) - log.nowNs() : 0;
     }
 
     private @Nullable String brokenLimit() {

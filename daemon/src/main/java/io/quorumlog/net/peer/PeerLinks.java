@@ -373,6 +373,11 @@ public final class PeerLinks implements PeerTransport {
         return isConnected(member) && link(member).current().isEncrypted();
     }
 
+    /** Whether a connected member has {@code durability=page-cache}. */
+    public boolean isOnPageCache(final int member) {
+        return isConnected(member) && link(member).current().isPeerOnPageCache();
+    }
+
     /** Closes all connections without notifying the replica. */
     public void close() {
         for (final PeerLink link : links) {
