@@ -346,6 +346,16 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
+    public int followersWith(final long index, final boolean mustBeFlushed) {
+        return 0;
+    }
+
+    @Override
+    public long flushedIndex() {
+        return -1;
+    }
+
+    @Override
     public int membersVersion() {
         return 0;
     }

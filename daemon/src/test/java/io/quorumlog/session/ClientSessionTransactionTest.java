@@ -95,14 +95,20 @@ class ClientSessionTransactionTest {
     }
 
     @Test
-    void endWithoutABeginningIsAnErrorAndWatchingNotSupported() {
+    void endWithoutABeginningIsAnErrorAndWatchingNeedsStreams() {
         client.line("EXEC", "DISCARD", "WATCH x", "UNWATCH", "MULTI x", "PING");
 
         assertEquals(
                 "-ERR EXEC without MULTI\r\n-ERR DISCARD without MULTI\r\n"
-                        + "-ERR WATCH is not supported: use APPENDIF for a conditional append\r\n+OK\r\n"
+                        + "-ERR WATCH-LEVEL\r\n+OK\r\n"
                         + "-ERR wrong number of arguments for 'multi'\r\n+PONG\r\n",
                 client.replies());
+    }
+
+    @Test
+    void waitForFlushesIsRefusedWithPageCache() {
+        client.line("WAITAOF 1 0 0", "WAITAOF 0 1 0", "WAITAOF 0 0 0");
+        assertTrue(client.replies().matches("(-ERR WAITAOF requires durability=fsync.*\r\n){2}\\*2\r\n:0\r\n:0\r\n"));
     }
 
     /** Answers before it are given first, as before every command. */
