@@ -151,7 +151,10 @@ public final class NodeProcess implements AutoCloseable {
 
     /** The lines it has printed that are no log of its work: those that say why it ended. */
     public List<String> endLines() {
-        return output().lines().filter(line -> !line.contains(" INFO ")).toList();
+        return output().lines()
+                .filter(line -> !line.contains(" INFO "))
+                .filter(line -> !line.contains(" WARN blank=yes vote=refused ")) // after a split first election
+                .toList();
     }
 
     /** The last lines it has printed. */
