@@ -13,14 +13,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The idempotent IDs that the {@linkplain Streams#select selected} stream remembers. Does not allocate.
  *
  * <pre>
- * settings:  'd' | stream number (8)                  →  generation (4) | seconds (4) | IDs per producer (4) | name
- * producer:  settings key | generation | producer (8) →  time (8) | next slot (2)
- * slot:      producer key | slot (2)                  →  time (8) | hash (16)
- * ID:        producer key | hash (16)                 →  message ID (16)
+ * settings:  'd' | stream number (8)      →  seconds (4) | IDs per producer (4)
+ * producer:  settings key | producer (8)  →  time (8) | next slot (2)
+ * slot:      producer key | slot (2)      →  time (8) | hash (16)
+ * ID:        producer key | hash (16)     →  message ID (16)
  * </pre>
  *
- * A producer's slots form a ring, so a new ID evicts the oldest. New settings start a new generation, and leave the rows of
- * the old one to {@link IdmpSweeper}.
+ * A producer's slots form a ring, so a new ID evicts the oldest.
  */
 public final class IdmpRows {
     public static final int PRODUCER_LENGTH = Long.BYTES;
@@ -28,16 +27,18 @@ public final class IdmpRows {
 
     static final byte TYPE = 'd';
     static final int SETTINGS_KEY_LENGTH = 1 + Long.BYTES;
-    static final int PRODUCER_KEY_LENGTH = SETTINGS_KEY_LENGTH + Integer.BYTES + PRODUCER_LENGTH;
+    static final int PRODUCER_KEY_LENGTH = SETTINGS_KEY_LENGTH + PRODUCER_LENGTH;
     static final int SLOT_KEY_LENGTH = PRODUCER_KEY_LENGTH + Short.BYTES;
     static final int ID_KEY_LENGTH = PRODUCER_KEY_LENGTH + HASH_LENGTH;
-    static final int NAME_OFFSET = 3 * Integer.BYTES;
+
+    /** An upper bound on the effects of {@link #remember} or {@link #configure}. */
+    public static final int EFFECT_BYTES = 4 * (TableEntry.EFFECT_HEADER_LENGTH + ID_KEY_LENGTH + HASH_LENGTH);
+
+    /** An upper bound on the effect of {@link #deleteOfStream} or {@link #deleteAll}. */
+    static final int DELETE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + SETTINGS_KEY_LENGTH;
 
     private static final int DEFAULT_SECONDS = 100;
     private static final int DEFAULT_MAX_IDS = 100;
-
-    /** An upper bound on the effect for a producer, a slot or an ID. */
-    private static final int ROW_EFFECT_BYTES = TableEntry.EFFECT_HEADER_LENGTH + ID_KEY_LENGTH + HASH_LENGTH;
 
     private final RowMap rows;
     private final Proposer proposer;
@@ -45,7 +46,6 @@ public final class IdmpRows {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private final Row row = new Row();
 
-    private int generation;
     private int seconds;
     private int maxIds;
 
@@ -57,21 +57,20 @@ public final class IdmpRows {
 
     /** Reads the stream's settings, and returns whether it has a row for them. */
     public boolean readSettings() {
-        return readSettings(stream.number, row);
+        return readSettings(stream.number);
     }
 
-    boolean readSettings(final long streamNumber, final Row found) {
-        buffer.putByte(0, TYPE);
-        buffer.putLong(1, streamNumber, LITTLE_ENDIAN);
-        final boolean exists = rows.find(buffer, 0, SETTINGS_KEY_LENGTH, found);
-        generation = exists ? field(found, 0) : 0;
-        seconds = exists ? field(found, 1) : DEFAULT_SECONDS;
-        maxIds = exists ? field(found, 2) : DEFAULT_MAX_IDS;
+    boolean readSettings(final long streamNumber) {
+        putSettingsKey(streamNumber);
+        final boolean exists = rows.find(buffer, 0, SETTINGS_KEY_LENGTH, row);
+        seconds = exists ? row.buffer().getInt(row.valueOffset(), LITTLE_ENDIAN) : DEFAULT_SECONDS;
+        maxIds = exists ? row.buffer().getInt(row.valueOffset() + Integer.BYTES, LITTLE_ENDIAN) : DEFAULT_MAX_IDS;
         return exists;
     }
 
-    private static int field(final Row settings, final int number) {
-        return settings.buffer().getInt(settings.valueOffset() + number * Integer.BYTES, LITTLE_ENDIAN);
+    private void putSettingsKey(final long streamNumber) {
+        buffer.putByte(0, TYPE);
+        buffer.putLong(1, streamNumber, LITTLE_ENDIAN);
     }
 
     public int seconds() {
@@ -82,38 +81,27 @@ public final class IdmpRows {
         return maxIds;
     }
 
-    int generation() {
-        return generation;
-    }
-
-    boolean hasDefaults() {
-        return seconds == DEFAULT_SECONDS && maxIds == DEFAULT_MAX_IDS;
-    }
-
-    /** An upper bound on the effects of {@link #remember} or {@link #configure}. */
-    public int effectBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH
-                + SETTINGS_KEY_LENGTH
-                + NAME_OFFSET
-                + stream.nameLength()
-                + 4 * ROW_EFFECT_BYTES;
-    }
-
     /** Changes the settings, and forgets all IDs. */
     public void configure(final int newSeconds, final int newMaxIds) {
-        readSettings();
-        generation++;
-        seconds = newSeconds;
-        maxIds = newMaxIds;
-        storeSettings();
+        deleteOfStream();
+        putSettingsKey(stream.number);
+        buffer.putInt(SETTINGS_KEY_LENGTH, newSeconds, LITTLE_ENDIAN);
+        buffer.putInt(SETTINGS_KEY_LENGTH + Integer.BYTES, newMaxIds, LITTLE_ENDIAN);
+        proposer.put(buffer, SETTINGS_KEY_LENGTH, 2 * Integer.BYTES);
     }
 
-    private void storeSettings() {
-        buffer.putInt(SETTINGS_KEY_LENGTH, generation, LITTLE_ENDIAN);
-        buffer.putInt(SETTINGS_KEY_LENGTH + Integer.BYTES, seconds, LITTLE_ENDIAN);
-        buffer.putInt(SETTINGS_KEY_LENGTH + 2 * Integer.BYTES, maxIds, LITTLE_ENDIAN);
-        buffer.putBytes(SETTINGS_KEY_LENGTH + NAME_OFFSET, stream.buffer, StreamRow.NAME_OFFSET, stream.nameLength());
-        proposer.put(buffer, SETTINGS_KEY_LENGTH, NAME_OFFSET + stream.nameLength());
+    void deleteOfStream() {
+        if (rows.count(TYPE) > 0) {
+            putSettingsKey(stream.number);
+            proposer.clear(buffer, SETTINGS_KEY_LENGTH);
+        }
+    }
+
+    void deleteAll() {
+        if (rows.count(TYPE) > 0) {
+            buffer.putByte(0, TYPE);
+            proposer.clear(buffer, 1);
+        }
     }
 
     /**
@@ -122,9 +110,6 @@ public final class IdmpRows {
      * @param token the hash of the producer, followed by that of the producer and the ID
      */
     public boolean find(final DirectBuffer token, final StreamId messageId) {
-        if (!readSettings()) {
-            return false;
-        }
         putIdKey(token);
         if (!rows.find(buffer, 0, ID_KEY_LENGTH, row)) {
             return false;
@@ -137,9 +122,7 @@ public final class IdmpRows {
 
     /** Records the message that was just added under an ID that the stream does not remember. */
     public void remember(final DirectBuffer token, final StreamId messageId, final long nowMs) {
-        if (!readSettings()) {
-            storeSettings();
-        }
+        readSettings();
         putIdKey(token);
         buffer.putLong(ID_KEY_LENGTH, messageId.ms(), LITTLE_ENDIAN);
         buffer.putLong(ID_KEY_LENGTH + Long.BYTES, messageId.sequence(), LITTLE_ENDIAN);
@@ -163,8 +146,8 @@ public final class IdmpRows {
     }
 
     private void putIdKey(final DirectBuffer token) {
-        buffer.putInt(SETTINGS_KEY_LENGTH, generation, LITTLE_ENDIAN);
-        buffer.putBytes(SETTINGS_KEY_LENGTH + Integer.BYTES, token, 0, PRODUCER_LENGTH + HASH_LENGTH);
+        putSettingsKey(stream.number);
+        buffer.putBytes(SETTINGS_KEY_LENGTH, token, 0, PRODUCER_LENGTH + HASH_LENGTH);
     }
 
     /** Deletes the row of the ID that a slot names. */

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes a leader visit all {@link IdmpRows}, a slice per iteration. It deletes those that have expired, and those of deleted
- * streams and of earlier settings. An ID is remembered until then, so clocks never make members disagree.
+ * Makes a leader visit all {@link IdmpRows}, a slice per iteration. It deletes those that have expired. An ID is
+ * remembered until then, so clocks never make members disagree.
  */
 public final class IdmpSweeper {
     private static final int ROWS_PER_ITERATION = 256;
@@ -29,7 +29,6 @@ public final class IdmpSweeper {
     private final Streams streams;
     private final IdmpRows ids;
     private final Row row = new Row();
-    private final Row other = new Row();
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[IdmpRows.ID_KEY_LENGTH]);
 
     /** Of the last visited row; 0 between passes. */
@@ -73,19 +72,13 @@ public final class IdmpSweeper {
 
     /** Returns false if the pass is over. */
     private boolean visitSlice() {
-        long number = 0;
-        boolean isLive = false;
         for (int visited = 0; visited < ROWS_PER_ITERATION; visited++) {
             if (!rows.findAfter(key, 0, keyLength, row) || row.buffer().getByte(row.keyOffset()) != IdmpRows.TYPE) {
                 return false;
             }
             keyLength = row.keyLength();
             key.putBytes(0, row.buffer(), row.keyOffset(), keyLength);
-            if (key.getLong(1, LITTLE_ENDIAN) != number) {
-                number = key.getLong(1, LITTLE_ENDIAN);
-                isLive = isLive(number);
-            }
-            if ((!isLive || isObsolete(number)) && !delete()) {
+            if (isExpired() && !delete()) {
                 versionAtStart = -1;
                 return false;
             }
@@ -93,36 +86,16 @@ public final class IdmpSweeper {
         return true;
     }
 
-    /** Also reads the stream's settings. */
-    private boolean isLive(final long number) {
-        return ids.readSettings(number, other)
-                && streams.find(
-                        other.buffer(),
-                        other.valueOffset() + IdmpRows.NAME_OFFSET,
-                        other.valueLength() - IdmpRows.NAME_OFFSET)
-                && streams.row().number == number;
-    }
-
-    private boolean isObsolete(final long number) {
-        if (keyLength == IdmpRows.SETTINGS_KEY_LENGTH) {
-            return ids.hasDefaults() && !hasMoreRows(number);
+    private boolean isExpired() {
+        // An ID is deleted with its slot.
+        if (keyLength == IdmpRows.SETTINGS_KEY_LENGTH || keyLength == IdmpRows.ID_KEY_LENGTH) {
+            return false;
         }
-        if (key.getInt(IdmpRows.SETTINGS_KEY_LENGTH, LITTLE_ENDIAN) != ids.generation()) {
-            return true;
-        }
-        if (keyLength == IdmpRows.ID_KEY_LENGTH) {
-            return false; // It is deleted with its slot.
-        }
+        ids.readSettings(key.getLong(1, LITTLE_ENDIAN));
         final long expiresAtMs =
                 row.buffer().getLong(row.valueOffset(), LITTLE_ENDIAN) + TimeUnit.SECONDS.toMillis(ids.seconds());
         nextExpiryMs = Math.min(nextExpiryMs, expiresAtMs);
         return streams.isDue(expiresAtMs);
-    }
-
-    private boolean hasMoreRows(final long number) {
-        return rows.findAfter(key, 0, keyLength, other)
-                && other.buffer().getByte(other.keyOffset()) == IdmpRows.TYPE
-                && other.buffer().getLong(other.keyOffset() + 1, LITTLE_ENDIAN) == number;
     }
 
     private boolean delete() {

@@ -26,6 +26,7 @@ public final class StreamWriter {
     private final StreamRow stream;
     private final StreamIndex index;
     private final Watches watches;
+    private final IdmpRows idmp;
     private final int maxMessageBytes;
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
@@ -39,12 +40,14 @@ public final class StreamWriter {
             final StreamRow stream,
             final StreamIndex index,
             final Watches watches,
+            final IdmpRows idmp,
             final int maxEntryBytes) {
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
         this.index = index;
         this.watches = watches;
+        this.idmp = idmp;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -79,7 +82,7 @@ public final class StreamWriter {
 
     /** Covers one of the other changes. */
     public boolean reserveChange() {
-        return reserve(changeBytes());
+        return reserve(changeBytes() + IdmpRows.DELETE_BYTES);
     }
 
     /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
@@ -92,7 +95,7 @@ public final class StreamWriter {
     }
 
     public int deleteBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream);
+        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream) + IdmpRows.DELETE_BYTES;
     }
 
     /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
@@ -157,6 +160,7 @@ public final class StreamWriter {
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
         watches.onChange();
+        idmp.deleteOfStream();
         index.drop(stream);
         proposer.delete(stream.buffer, stream.keyLength);
         stream.reset();
@@ -164,14 +168,15 @@ public final class StreamWriter {
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1))) {
+        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES)) {
             return false;
         }
         watches.beforeDeleteAll();
+        idmp.deleteAll();
         type.putByte(0, StreamRow.TYPE);
-        proposer.clear(type);
+        proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);
-        proposer.clear(type);
+        proposer.clear(type, 1);
         return true;
     }
 
@@ -188,7 +193,7 @@ public final class StreamWriter {
     void endRepair() {
         if (reserve(TableEntry.EFFECT_HEADER_LENGTH + 1)) {
             type.putByte(0, ReplicatedTable.REPAIR_ROW);
-            proposer.clear(type);
+            proposer.clear(type, 1);
             proposer.endBatch();
         }
     }

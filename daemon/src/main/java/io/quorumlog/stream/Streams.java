@@ -36,9 +36,9 @@ public final class Streams {
         reader = new StreamReader(log, proposer, table.limits().streamSeeks());
         index = new StreamIndex(table, proposer, reader);
         watches = new Watches(rows, stream);
-        writer = new StreamWriter(log, proposer, stream, index, watches, maxEntryBytes);
-        tree = new StreamTree(reader);
         idmp = new IdmpRows(rows, proposer, stream);
+        writer = new StreamWriter(log, proposer, stream, index, watches, idmp, maxEntryBytes);
+        tree = new StreamTree(reader);
     }
 
     /**

@@ -4,15 +4,14 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A batch that is not in the log yet. While a draft is open, the {@link Proposer} changes the table as usual, but keeps the
@@ -23,20 +22,27 @@ public final class Draft {
     public static final int MAX_BATCH_BYTES = PeerLimits.MAX_ATOMIC_BATCH_BYTES;
     public static final int MAX_EFFECT_BYTES = TableEntry.MAX_LENGTH;
 
-    private record Entry(byte kind, UnsafeBuffer payload) {}
+    /** Of the rows that {@code CLEAR} effects delete, only this many are kept. */
+    private static final int MAX_CLEARED_ROWS = 1024;
 
-    /** Each state is a key followed by its value, or null if there is no such row. */
-    private record Change(@Nullable DirectBuffer before, @Nullable DirectBuffer after) {}
+    private static final DirectBuffer NO_ROW = new UnsafeBuffer(new byte[0]);
+
+    private record Entry(byte kind, UnsafeBuffer payload) {}
 
     private final Proposer proposer;
     private final ReplicaLog log;
     private final ReplicatedTable table;
     private final List<Entry> entries = new ArrayList<>();
-    private final Map<ByteBuffer, Change> changes = new LinkedHashMap<>();
-    private final BitSet clearedTypes = new BitSet();
+    private final List<UnsafeBuffer> clearedPrefixes = new ArrayList<>();
     private final Row row = new Row();
 
+    // The states of the changed rows, by key. A state is the key followed by the value, or NO_ROW.
+    private final SortedMap<byte[], DirectBuffer> before = new TreeMap<>(Arrays::compareUnsigned);
+    private final SortedMap<byte[], DirectBuffer> after = new TreeMap<>(Arrays::compareUnsigned);
+
     private boolean isOpen;
+    private boolean canUndo;
+    private int clearedRows;
     private int clientEntries;
     private int payloadBytes;
     private int effectBytes;
@@ -60,6 +66,8 @@ public final class Draft {
             return false;
         }
         isOpen = true;
+        canUndo = true;
+        clearedRows = 0;
         clientEntries = clientCount;
         payloadBytes = clientBytes;
         effectBytes = clientEffectBytes;
@@ -71,7 +79,7 @@ public final class Draft {
     }
 
     public boolean isEmpty() {
-        return clientEntries == 0 && changes.isEmpty() && clearedTypes.isEmpty();
+        return clientEntries == 0 && after.isEmpty() && clearedPrefixes.isEmpty();
     }
 
     /** The index that the next entry will have. */
@@ -105,53 +113,67 @@ public final class Draft {
     }
 
     void delete(final DirectBuffer key, final int keyLength) {
-        change(key, keyLength, null);
+        change(key, keyLength, NO_ROW);
     }
 
     void patch(final Row patched, final DirectBuffer value, final int length) {
-        final UnsafeBuffer after = copy(patched);
-        after.putBytes(patched.keyLength(), value, 0, length);
-        remember(after, patched.keyLength(), after);
+        final UnsafeBuffer state = copy(patched);
+        state.putBytes(patched.keyLength(), value, 0, length);
+        remember(state, patched.keyLength(), state);
         patched.patch(value, 0, length);
     }
 
-    void clear(final DirectBuffer type) {
-        // The size of the forgotten changes still counts, which bounds a draft's work.
-        changes.keySet().removeIf(key -> key.get(0) == type.getByte(0));
-        clearedTypes.set(Byte.toUnsignedInt(type.getByte(0)));
-        effectBytes += TableEntry.EFFECT_HEADER_LENGTH + 1;
-        table.rows().apply(TableEntry.CLEAR, type, 0, 1, 0);
-    }
-
-    private void change(final DirectBuffer key, final int keyLength, final @Nullable DirectBuffer after) {
-        remember(key, keyLength, after);
-        setRow(key, keyLength, after);
-    }
-
-    /** However often a row changes, it costs one effect. */
-    private void remember(final DirectBuffer source, final int keyLength, final @Nullable DirectBuffer after) {
-        final ByteBuffer key = ByteBuffer.wrap(copy(source, 0, keyLength).byteArray());
-        final Change earlier = changes.get(key);
-        final DirectBuffer before;
-        if (earlier == null) {
-            before = table.rows().find(source, 0, keyLength, row) ? copy(row) : null;
-        } else {
-            before = earlier.before();
-            effectBytes -= effectBytes(keyLength, earlier.after());
+    void clear(final DirectBuffer source, final int length) {
+        final UnsafeBuffer prefix = copy(source, 0, length);
+        final RowMap rows = table.rows();
+        boolean has = canUndo && (rows.find(prefix, 0, length, row) || rows.findAfter(prefix, 0, length, row));
+        for (; has && canUndo; has = rows.next(row)) {
+            final byte[] key = copy(row.buffer(), row.keyOffset(), row.keyLength()).byteArray();
+            if (!startsWith(key, prefix)) {
+                break;
+            }
+            before.putIfAbsent(key, copy(row));
+            canUndo = ++clearedRows <= MAX_CLEARED_ROWS;
         }
-        changes.put(key, new Change(before, after));
-        effectBytes += effectBytes(keyLength, after);
+        // The size of the dropped changes still counts, which bounds a draft's work.
+        final Iterator<byte[]> changed = after.tailMap(prefix.byteArray()).keySet().iterator();
+        while (changed.hasNext() && startsWith(changed.next(), prefix)) {
+            changed.remove();
+        }
+        clearedPrefixes.add(prefix);
+        effectBytes += TableEntry.EFFECT_HEADER_LENGTH + length;
+        rows.apply(TableEntry.CLEAR, prefix, 0, length, 0);
     }
 
-    private static int effectBytes(final int keyLength, final @Nullable DirectBuffer state) {
-        return TableEntry.EFFECT_HEADER_LENGTH + (state == null ? keyLength : state.capacity());
+    private static boolean startsWith(final byte[] key, final UnsafeBuffer prefix) {
+        final int length = prefix.capacity();
+        return key.length >= length && Arrays.equals(key, 0, length, prefix.byteArray(), 0, length);
     }
 
-    private void setRow(final DirectBuffer key, final int keyLength, final @Nullable DirectBuffer state) {
-        if (state == null) {
-            table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
+    private void change(final DirectBuffer source, final int keyLength, final DirectBuffer state) {
+        setRow(remember(source, keyLength, state), state);
+    }
+
+    /** However often a row changes, it costs one effect. Returns the key. */
+    private byte[] remember(final DirectBuffer source, final int keyLength, final DirectBuffer state) {
+        final byte[] key = copy(source, 0, keyLength).byteArray();
+        if (!before.containsKey(key)) {
+            before.put(key, table.rows().find(source, 0, keyLength, row) ? copy(row) : NO_ROW);
+        }
+        final DirectBuffer earlier = after.put(key, state);
+        effectBytes += effectBytes(keyLength, state) - (earlier == null ? 0 : effectBytes(keyLength, earlier));
+        return key;
+    }
+
+    private static int effectBytes(final int keyLength, final DirectBuffer state) {
+        return TableEntry.EFFECT_HEADER_LENGTH + Math.max(keyLength, state.capacity());
+    }
+
+    private void setRow(final byte[] key, final DirectBuffer state) {
+        if (state.capacity() == 0) {
+            table.rows().apply(TableEntry.DELETE, new UnsafeBuffer(key), 0, key.length, 0);
         } else {
-            table.rows().apply(TableEntry.PUT, state, 0, keyLength, state.capacity() - keyLength);
+            table.rows().apply(TableEntry.PUT, state, 0, key.length, state.capacity() - key.length);
         }
     }
 
@@ -170,26 +192,26 @@ public final class Draft {
                 proposer.appendReferenced(
                         entry.kind(), entry.payload(), entry.payload().capacity());
             }
-            clearedTypes.stream().forEach(type -> proposer.clear(new UnsafeBuffer(new byte[] {(byte) type})));
-            changes.forEach((key, change) -> proposeRow(key, change.after()));
+            clearedPrefixes.forEach(prefix -> proposer.clear(prefix, prefix.capacity()));
+            after.forEach(this::proposeRow);
             proposer.endBatch();
         }
         forget();
     }
 
-    private void proposeRow(final ByteBuffer key, final @Nullable DirectBuffer state) {
-        if (state == null) {
-            proposer.delete(new UnsafeBuffer(key), key.capacity());
+    private void proposeRow(final byte[] key, final DirectBuffer state) {
+        if (state.capacity() == 0) {
+            proposer.delete(new UnsafeBuffer(key), key.length);
         } else {
-            proposer.put(state, key.capacity(), state.capacity() - key.capacity());
+            proposer.put(state, key.length, state.capacity() - key.length);
         }
     }
 
-    /** Restores the table. Cleared rows are too many to keep, so the table is then loaded again. */
+    /** Restores the table. If too many rows were cleared, it is loaded again, as after a truncation. */
     public void discard() {
         isOpen = false;
-        if (clearedTypes.isEmpty()) {
-            changes.forEach((key, change) -> setRow(new UnsafeBuffer(key), key.capacity(), change.before()));
+        if (canUndo) {
+            before.forEach(this::setRow);
         } else {
             table.onTruncated(0);
         }
@@ -198,8 +220,9 @@ public final class Draft {
 
     private void forget() {
         entries.clear();
-        changes.clear();
-        clearedTypes.clear();
+        before.clear();
+        after.clear();
+        clearedPrefixes.clear();
         clientEntries = 0;
     }
 

@@ -158,14 +158,14 @@ public final class Proposer {
         table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
     }
 
-    /** Deletes all rows whose key starts with the first byte of {@code type}. */
-    public void clear(final DirectBuffer type) {
+    /** Deletes all rows whose key starts with these bytes. */
+    public void clear(final DirectBuffer prefix, final int length) {
         if (draft.isOpen()) {
-            draft.clear(type);
+            draft.clear(prefix, length);
             return;
         }
-        effects.add(TableEntry.CLEAR, type, 0, 1, 0);
-        table.rows().apply(TableEntry.CLEAR, type, 0, 1, 0);
+        effects.add(TableEntry.CLEAR, prefix, 0, length, 0);
+        table.rows().apply(TableEntry.CLEAR, prefix, 0, length, 0);
     }
 
     /** Overwrites the beginning of a row's value. */

@@ -139,11 +139,12 @@ class StreamTransactionTest {
         assertAborted("1000 commands", each(1001, i -> "XADD a * f v"));
         assertAborted("256 KiB", "XADD a * f " + large, "XADD a * f " + large);
         assertAborted("128 KiB", each(600, i -> i == 1 ? "DEL a" : "XADD " + "n".repeat(200) + i + " * f v"));
+        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a draft keeps.
         assertAborted("128 KiB", each(600, i -> i == 1 ? "FLUSHALL" : "XADD " + "n".repeat(200) + i + " * f v"));
         assertAborted("400 KiB", "XDEL a" + ids);
         assertAborted("256 SCANs", each(258, i -> i == 1 ? "DEL a" : "SCAN 0"));
         assertAborted("2048 KiB", each(10, i -> "XREAD STREAMS" + " a".repeat(500) + " 0".repeat(500)));
-        assertEquals(0, member.replica.sessions().appendsTotal() - 5000);
+        assertEquals(6100, member.replica.sessions().appendsTotal());
     }
 
     @Test

@@ -28,7 +28,7 @@ class WaitTest {
     @Test
     void learnerDoesNotCount() {
         final Member learner = cluster.newNode();
-        leader.ask("ADD 4 peer4:1 client4:1");
+        leader.ask("ADD 4 peer:4 client:4");
         cluster.connect(cluster.members);
         final long index = leader.replica.commitIndex();
         leader.client.send("WAIT 3 0");

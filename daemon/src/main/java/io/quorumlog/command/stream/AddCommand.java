@@ -8,6 +8,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.writer.DeferredReply;
+import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
@@ -169,7 +170,7 @@ public final class AddCommand {
         if (refusal != null) {
             return WriteReply.refuse(refusal, context);
         }
-        if (!writer.reserveAdd(length, token == null ? 0 : streams.idmp().effectBytes())) {
+        if (!writer.reserveAdd(length, token == null ? 0 : IdmpRows.EFFECT_BYTES)) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         writeFields(request, writer.message(), writer.fieldsOffset());

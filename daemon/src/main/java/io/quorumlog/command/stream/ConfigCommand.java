@@ -73,7 +73,7 @@ public final class ConfigCommand {
         if (!hasRow && !streams.hasRoom(true)) {
             return WriteReply.refuse(noRoom(streams), context);
         }
-        if (!streams.writer().reserve(rows.effectBytes())) {
+        if (!streams.writer().reserve(IdmpRows.EFFECT_BYTES)) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         rows.configure(newSeconds, newMaxIds);
