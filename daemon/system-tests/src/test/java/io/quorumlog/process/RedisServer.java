@@ -1,0 +1,50 @@
+package io.quorumlog.process;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.processes.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A real Redis, which stores nothing. */
+final class RedisServer implements AutoCloseable {
+    /** It is in the package redis-tools, which starts no service. Debian's redis-server is a link to it. */
+    private static final Path PROGRAM = Path.of("/usr/bin/redis-check-rdb");
+
+    private final Process process;
+    private final int port = FreePorts.nextRun(1);
+
+    RedisServer(final Path directory, final String... options) throws IOException {
+        assertTrue(Files.isExecutable(PROGRAM), "install redis-tools");
+        final Path server = Files.createSymbolicLink(directory.resolve("redis-server"), PROGRAM);
+        final Path log = directory.resolve("redis.log");
+        final List<String> command =
+                new ArrayList<>(List.of(server.toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+        command.addAll(List.of(options));
+        process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            ProcessCluster.untilTrue(
+                    "Redis to start", () -> !process.isAlive() || Files.readString(log).contains("Ready to accept"));
+            assertTrue(process.isAlive(), Files.readString(log));
+        } catch (final RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    RespClient client() {
+        return new RespClient(port);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
