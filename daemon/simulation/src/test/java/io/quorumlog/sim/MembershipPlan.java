@@ -23,7 +23,7 @@ record MembershipPlan(
     static final int MAX_SIZE = 5;
 
     static boolean hasChanges(final long seed) {
-        return seed >= BLOCK && seed < BLOCK + WriterPlan.BLOCK;
+        return (seed >= BLOCK && seed < BLOCK + WriterPlan.BLOCK) || (WriterPlan.hasStreams(seed) && seed % 4 == 3);
     }
 
     static MembershipPlan fixed(final int members) {

@@ -106,7 +106,13 @@ enum Outcome {
 
     MESSAGE_ADDED,
     MESSAGE_DELETED,
+    TRIMMED_BY_MINID,
+    STREAM_EXPIRED,
+    ALL_STREAMS_DELETED,
     IFLAST_CONFLICT,
+    MESSAGE_READ_IN_LOG_ORDER,
+    /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */
+    DEPOSED_LEADER_RETURNED,
     STREAM_READ_ON_FOLLOWER,
     /** A member that had deleted files answered a read with messages. */
     STREAM_READ_FROM_TRIMMED_LOG,

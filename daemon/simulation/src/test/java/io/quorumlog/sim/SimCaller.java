@@ -51,6 +51,10 @@ final class SimCaller implements SimConnection.Client {
         return connection.member();
     }
 
+    SimConnection connection() {
+        return connection;
+    }
+
     int anyMember() {
         return simulation.anyNode(random);
     }

@@ -49,6 +49,9 @@ final class SimConnection implements ReplyOutput {
     /** The session wanted to write more than there was room for. */
     private boolean ranOutOfRoom;
 
+    private boolean stallsAfterNextWrite;
+    private boolean isStalled;
+
     SimConnection(final Simulation simulation, final Client client, final SimNode node, final SimRandom random) {
         this.simulation = simulation;
         this.client = client;
@@ -83,6 +86,21 @@ final class SimConnection implements ReplyOutput {
             simulation.queue().at(lastRequestNs, () -> node.clientInput(() -> onBytes(piece)));
             from = to;
         }
+    }
+
+    /** The member can start the next reply, but finish it only after {@link #resume}. */
+    void stall() {
+        stallsAfterNextWrite = true;
+    }
+
+    void resume() {
+        stallsAfterNextWrite = false;
+        isStalled = false;
+        drained(0);
+    }
+
+    boolean isStalled() {
+        return isStalled;
     }
 
     /** The client goes away; the member hears of it later. */
@@ -174,6 +192,7 @@ final class SimConnection implements ReplyOutput {
         final byte[] bytes = new byte[length];
         claimed.getBytes(0, bytes);
         queuedBytes += length;
+        isStalled = stallsAfterNextWrite;
         final long slowNs = isSlow() ? random.between(0, 20) * delayNs() : 0;
         lastReplyNs = Math.max(lastReplyNs, simulation.queue().nowNs() + delayNs() + slowNs);
         simulation.queue().at(lastReplyNs, () -> {
@@ -209,7 +228,7 @@ final class SimConnection implements ReplyOutput {
 
     @Override
     public int room() {
-        final boolean room = queuedBytes < roomBytes();
+        final boolean room = !isStalled && queuedBytes < roomBytes();
         ranOutOfRoom |= !room;
         return room ? (isSlow() ? LEAST_ROOM_BYTES : MAX_CLAIM_BYTES) : 0;
     }

@@ -1,20 +1,21 @@
 package io.quorumlog.sim;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.quorumlog.sim.invariant.AllIsInLogOrder.text;
 
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.ObservedStream;
-import io.quorumlog.sim.invariant.ObservedStream.Message;
+import io.quorumlog.sim.invariant.StreamChange;
 import io.quorumlog.sim.invariant.StreamsAreLinearizable;
-import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Changes and reads a few streams, on the leader and on other members, and has every reply checked. */
 final class SimStreamClient {
+    static final List<String> NAMES = List.of("s0", "s1", "s2");
+
     private static final int PIPELINE = 4;
-    private static final int STREAMS = 3;
 
     private final Simulation simulation;
     private final SimRandom random;
@@ -23,6 +24,7 @@ final class SimStreamClient {
     private final int id;
     private final boolean isReader;
     private int messages;
+    private int successes;
 
     /** @param isReader whether it only reads, on any member */
     SimStreamClient(final Simulation simulation, final int id, final boolean isReader, final SimRandom random) {
@@ -51,7 +53,7 @@ final class SimStreamClient {
         if (simulation.node(caller.member()).runsFirstRelease()) {
             caller.tryAnotherMember();
         } else if (caller.inFlight() < PIPELINE) {
-            send("s" + random.below(1 + random.below(STREAMS)));
+            sendAny();
         }
     }
 
@@ -59,36 +61,68 @@ final class SimStreamClient {
         return caller.isIdle();
     }
 
-    private void send(final String name) {
-        final int since = rule.now();
-        final ObservedStream seen = rule.stream(since, name);
-        final int choice = random.below(isReader ? 20 : 100);
-        if (choice < 12) {
-            read("XRANGE " + name + " - +", since, name);
-        } else if (choice < 20) {
-            read("XREAD BLOCK " + random.between(1, 200) + " STREAMS " + name + " " + seen.lastId(), since, name);
-        } else if (choice < 22) {
-            rule.onDeletion("DEL " + name);
-            call("DEL " + name, reply -> {});
-        } else if (choice < 35 && !seen.messages().isEmpty()) {
-            delete(seen.messages().get(random.below(seen.messages().size())).id(), since, name);
+    /** How many requests have had a reply that is no error. */
+    int successes() {
+        return successes;
+    }
+
+    /** Replaces its connection. Returns null if the member is down or runs the first release. */
+    SimConnection connectTo(final SimNode node) {
+        caller.hangUp();
+        return !node.runsFirstRelease() && caller.connectTo(node.id()) ? caller.connection() : null;
+    }
+
+    void sendAny() {
+        final String name = NAMES.get(random.below(1 + random.below(NAMES.size())));
+        final ObservedStream seen = rule.stream(rule.now(), name);
+        final String someId = seen.messages().isEmpty()
+                ? seen.lastId()
+                : seen.messages().get(random.below(seen.messages().size())).id();
+        final int choice = random.below(isReader ? 50 : 300);
+        if (choice < 25) {
+            stallSometimes();
+            range(name);
+        } else if (choice < 40) {
+            readAfter(name, seen.lastId(), random.between(1, 200));
+        } else if (choice < 50) {
+            readAll();
+        } else if (choice < 90) {
+            change(choice < 80 ? "XDEL " + name + " " + someId : "XTRIM " + name + " MINID " + someId);
+        } else if (choice < 96) {
+            change(choice < 94 ? "PEXPIRE " + name + " " + random.between(1, 500) : "PERSIST " + name);
+        } else if (choice < 100) {
+            change(choice < 99 ? "DEL " + name : "FLUSHALL");
         } else {
-            add(choice < 50 ? seen.lastId() : null, since, name);
+            final String most = Long.toString(random.between(random.percent(10) ? 0 : 8, 24));
+            add(name, choice < 140 ? seen.lastId() : null, choice % 20 == 0 ? someId : most, 0);
         }
     }
 
-    private void add(final String expectedLast, final int since, final String name) {
-        final int most = (int) random.between(random.percent(10) ? 0 : 8, 24);
-        final String value = id + "." + messages++;
-        final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast) + " MAXLEN "
-                + most + " * " + most + " " + value;
+    /** Messages may be deleted, and their files released, under a reply that has started. */
+    private void stallSometimes() {
+        if (isReader && random.percent(5) && simulation.happens(Fault.SLOW_READER)) {
+            final SimConnection connection = caller.connection();
+            connection.stall();
+            simulation.queue().after(random.between(0, 4 * simulation.plan().electionTimeoutNs), connection::resume);
+        }
+    }
+
+    /**
+     * @param expectedLast for IFLAST, or null
+     * @param trimming a length for MAXLEN, or an ID for MINID
+     */
+    void add(final String name, final String expectedLast, final String trimming, final int padding) {
+        final int since = rule.now();
+        final String value = id + "." + messages++ + "x".repeat(padding);
+        final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast)
+                + (trimming.contains("-") ? " MINID " : " MAXLEN ") + trimming + " * " + trimming + " " + value;
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
                 rule.onAdded(value, text(reply));
                 if (expectedLast != null) {
-
                     rule.checkPredecessor(value, expectedLast);
                 }
+                successes++;
                 simulation.reached(Outcome.MESSAGE_ADDED);
                 return;
             }
@@ -108,32 +142,61 @@ final class SimStreamClient {
         });
     }
 
-    private void delete(final String messageId, final int since, final String name) {
-        final String request = "XDEL " + name + " " + messageId;
-        rule.onDeletion(request);
-        call(request, reply -> {
-            rule.checkReply(
-                    since,
-                    name,
-                    request + " is answered",
-                    stream -> stream.messages().stream()
-                            .noneMatch(each -> each.id().equals(messageId)));
-            if (reply.equals(new Reply.Number(1))) {
-                simulation.reached(Outcome.MESSAGE_DELETED);
+    void change(final String request) {
+        final StreamChange change = rule.onChangeSent(request);
+        caller.send(request, RequestWording.words(request, null), reply -> {
+            if (reply instanceof Reply.Failure failure) {
+                if (!failure.code().equals("UNCERTAIN")) {
+                    rule.onChangeRefused(change);
+                }
+                onFailure(request, failure);
+                return;
+            }
+            final boolean hasEffect = !reply.equals(new Reply.Number(0));
+            rule.onChangeAnswered(change, hasEffect);
+            successes++;
+            if (hasEffect && request.startsWith("X")) {
+                simulation.reached(request.startsWith("XDEL") ? Outcome.MESSAGE_DELETED : Outcome.TRIMMED_BY_MINID);
+            } else if (request.equals("FLUSHALL")) {
+                simulation.reached(Outcome.ALL_STREAMS_DELETED);
             }
         });
     }
 
-    private void read(final String request, final int since, final String name) {
+    private void readAll() {
+        final long from = Math.max(1, simulation.invariants().committed().lastIndex() - random.below(60));
+        final String request = "READ " + from + " COUNT " + random.between(1, 10) + " ALL";
+        caller.send(request, RequestWording.words(request, null), reply -> {
+            if (reply instanceof Reply.Array entries) {
+                if (simulation.invariants().globalOrder().onRead(from, entries.values())) {
+                    simulation.reached(Outcome.MESSAGE_READ_IN_LOG_ORDER);
+                }
+            } else if (((Reply.Failure) reply).code().equals("TRIMMED")) {
+                simulation.invariants().globalOrder().onTrimmed(from);
+            } else {
+                onFailure(request, (Reply.Failure) reply);
+            }
+        });
+    }
+
+    void range(final String name) {
+        read("XRANGE " + name + " - +", name, "0-0");
+    }
+
+    void readAfter(final String name, final String after, final long blockMs) {
+        read("XREAD BLOCK " + blockMs + " STREAMS " + name + " " + after, name, after);
+    }
+
+    private void read(final String request, final String name, final String after) {
+        final int since = rule.now();
         final SimNode node = simulation.node(caller.member());
         final boolean isRange = request.startsWith("XRANGE");
-        final String after = isRange ? "0-0" : request.substring(request.lastIndexOf(' ') + 1);
         call(request, reply -> {
             final String found = text(reply);
             rule.checkReply(since, name, request + " is told " + found, stream -> {
                 final String array = stream.messages().stream()
-                        .filter(each -> isAfter(each, after))
-                        .map(each -> "[" + each.id() + " [" + each.maxLength() + " " + each.value() + "]]")
+                        .filter(each -> each.compareTo(after) > 0)
+                        .map(each -> "[" + each.id() + " " + each.fields() + "]")
                         .collect(Collectors.joining(" ", "[", "]"));
                 return found.equals(isRange ? array : array.equals("[]") ? "null" : "[[" + name + " " + array + "]]");
             });
@@ -148,20 +211,14 @@ final class SimStreamClient {
         });
     }
 
-    private static boolean isAfter(final Message message, final String id) {
-        return Arrays.compare(numbers(message.id()), numbers(id)) > 0;
-    }
-
-    private static long[] numbers(final String id) {
-        return Arrays.stream(id.split("-")).mapToLong(Long::parseLong).toArray();
-    }
-
-    private void call(final String request, final Consumer<Reply> onSuccess) {
+    /** Sends a request whose reply no rule checks unless {@code onSuccess} asks it to. */
+    void call(final String request, final Consumer<Reply> onSuccess) {
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (reply instanceof Reply.Failure failure) {
                 onFailure(request, failure);
             } else {
                 onSuccess.accept(reply);
+                successes++;
             }
         });
     }
@@ -170,12 +227,5 @@ final class SimStreamClient {
         if (!failure.text().startsWith("ERR the cluster is at feature level") && !caller.redirect(failure)) {
             throw new AssertionError(request + " is told " + failure.text());
         }
-    }
-
-    private static String text(final Reply reply) {
-        if (reply instanceof Reply.Array array) {
-            return array.values().stream().map(SimStreamClient::text).collect(Collectors.joining(" ", "[", "]"));
-        }
-        return reply instanceof Reply.Bulk bulk ? new String(bulk.bytes(), US_ASCII) : "null";
     }
 }

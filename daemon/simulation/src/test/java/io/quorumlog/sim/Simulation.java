@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.TraceOutput;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -64,6 +65,8 @@ final class Simulation {
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
 
+    private final SimRandom laterClients;
+    private int lastClientId;
     private boolean healed;
     private long step;
     private long lastStep = Long.MAX_VALUE;
@@ -112,6 +115,8 @@ final class Simulation {
         while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
+        lastClientId = id;
+        laterClients = random.split();
         membershipLiveness = new MembershipLiveness(this, operators);
     }
 
@@ -159,6 +164,9 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
+            if (WriterPlan.hasStreams(seed) && leader().log().level() >= Level.STREAMS) {
+                checkStreams();
+            }
             if (members().size() > 2) {
                 comeToBeSucceeded();
             }
@@ -187,6 +195,10 @@ final class Simulation {
         while (queue.nowNs() < timeNs) {
             runNext();
         }
+    }
+
+    void pass(final long lengthNs) {
+        runUntil(queue.nowNs() + lengthNs);
     }
 
     private void runNext() {
@@ -286,6 +298,23 @@ final class Simulation {
         }
     }
 
+    /** In a quarter of the seeds, a member then loses its disk, and must load the streams from a trimmed log. */
+    private void checkStreams() {
+        if (invariants.streams().expired() > 0) {
+            reached(Outcome.STREAM_EXPIRED);
+        }
+        final boolean wipes = seed % 4 == 1;
+        new StreamLiveness(this, () -> new SimStreamClient(this, ++lastClientId, false, laterClients.split()))
+                .check(wipes);
+        if (wipes) {
+            final SimNode follower = node(leader().id() % plan.nodes + 1);
+            follower.wipe();
+            follower.start();
+            comeToBeWhole();
+        }
+        comeToRest();
+    }
+
     /**
      * The leader's process dies, and all others are sound: another one leads after one election timeout and a few round
      * trips. Chance may have it that the first election finds no winner, so the bound has room for two.
@@ -337,7 +366,8 @@ final class Simulation {
         return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
     }
 
-    private void lookAgain(final long sinceNs, final String why) {
+    /** Runs a little further, or fails if too much time has passed. */
+    void lookAgain(final long sinceNs, final String why) {
         if (isOverdue(sinceNs)) {
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);

@@ -29,7 +29,7 @@ record WriterPlan(
 
     static final long FAILOVER_SEEDS = 1_000;
 
-    /** The first seed of a block that also has streams. Its even seeds have failovers. */
+    /** The first seed of a block that also has streams. Its even seeds have failovers, and every fourth has membership changes. */
     static final long STREAM_BLOCK = 5 * BLOCK;
 
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);

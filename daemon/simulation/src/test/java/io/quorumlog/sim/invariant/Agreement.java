@@ -21,6 +21,11 @@ final class Agreement {
         return payload(entry).getLong();
     }
 
+    /** The index from which the table needs the log, according to this CHECKPOINT entry. */
+    static long neededFrom(final ObservedEntry entry) {
+        return payload(entry).getLong(entry.payload().length - Long.BYTES);
+    }
+
     /** The level to which it raises the cluster; the first one if it doesn't. */
     static int level(final ObservedEntry entry) {
         final ByteBuffer payload = payload(entry);

@@ -33,6 +33,8 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
+    private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
+    private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
     private final Memberships memberships;
     private final SimulationInvariant[] rules;
@@ -74,6 +76,7 @@ public final class Invariants {
             tables,
             writers,
             streams,
+            messages,
         };
     }
 
@@ -83,6 +86,10 @@ public final class Invariants {
 
     public StreamsAreLinearizable streams() {
         return streams;
+    }
+
+    public AllIsInLogOrder globalOrder() {
+        return globalOrder;
     }
 
     public Memberships memberships() {
@@ -216,8 +223,9 @@ public final class Invariants {
     }
 
     /** The rows of a member whose table is ready, after a step. */
-    public void onTable(final int id, final RowMap rows) {
+    public void onTable(final int id, final RowMap rows, final long baseIndex) {
         tables.check(member(id), rows);
+        messages.onReadyTable(member(id), baseIndex);
     }
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */

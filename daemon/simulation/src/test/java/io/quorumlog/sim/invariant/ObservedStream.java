@@ -11,19 +11,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * A stream as the committed log describes it, decoded without the product's classes.
  *
  * @param messages the live ones, oldest first
+ * @param expiresAtMs 0 means never
  */
-public record ObservedStream(String lastId, List<Message> messages) {
-    static final ObservedStream MISSING = new ObservedStream("0-0", List.of());
+public record ObservedStream(String lastId, List<Message> messages, long expiresAtMs) {
+    static final ObservedStream MISSING = new ObservedStream("0-0", List.of(), 0);
 
     private static final int NAME_IN_KEY = 7;
 
-    /** Each message has one field, whose name is the MAXLEN of its XADD, and whose value is unique. */
-    public record Message(String stream, String id, int maxLength, String value, long index) {
+    /** Each message has one field, whose name is the MAXLEN or MINID of its XADD, and whose value is unique. */
+    public record Message(String stream, String id, String trimming, String value, long index) {
         static Message of(final ObservedEntry entry) {
             final ByteBuffer payload =
                     ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
@@ -31,19 +33,46 @@ public record ObservedStream(String lastId, List<Message> messages) {
             final int nameLength = payload.getShort();
             final String rest = US_ASCII.decode(payload).toString();
             final String[] lines = rest.substring(nameLength).split("\r\n", -1);
-            return new Message(rest.substring(0, nameLength), id, Integer.parseInt(lines[2]), lines[4], entry.index());
+            return new Message(rest.substring(0, nameLength), id, lines[2], lines[4], entry.index());
+        }
+
+        /** As {@link AllIsInLogOrder#text} shows them. */
+        public String fields() {
+            return "[" + trimming + " " + value + "]";
+        }
+
+        public int compareTo(final String otherId) {
+            return Arrays.compare(numbers(id), numbers(otherId));
+        }
+
+        private static long[] numbers(final String id) {
+            final int dash = id.indexOf('-');
+            return new long[] {Long.parseLong(id, 0, dash, 10), Long.parseLong(id, dash + 1, id.length(), 10)};
         }
     }
 
     ObservedStream with(final Message message) {
         final List<Message> all = new ArrayList<>(messages);
         all.add(message);
-        return new ObservedStream(message.id(), all.subList(Math.max(0, all.size() - message.maxLength()), all.size()));
+        if (message.trimming().contains("-")) {
+            all.removeIf(each -> each.compareTo(message.trimming()) < 0);
+        } else {
+            all.subList(0, Math.max(0, all.size() - Integer.parseInt(message.trimming()))).clear();
+        }
+        return new ObservedStream(message.id(), all, expiresAtMs);
+    }
+
+    ObservedStream without(final Predicate<Message> isRemoved) {
+        return new ObservedStream(lastId, messages.stream().filter(isRemoved.negate()).toList(), expiresAtMs);
+    }
+
+    ObservedStream expiringAt(final long timeMs) {
+        return new ObservedStream(lastId, messages, timeMs);
     }
 
     /** Of the entries that are needed to read it. */
-    long lowestIndex() {
-        return messages.isEmpty() ? Long.MAX_VALUE : messages.get(0).index();
+    public long lowestIndex() {
+        return messages.stream().mapToLong(Message::index).min().orElse(Long.MAX_VALUE);
     }
 
     static Map<String, ObservedStream> all(
@@ -77,7 +106,7 @@ public record ObservedStream(String lastId, List<Message> messages) {
                 .skip(fields[6])
                 .map(index -> Message.of(log.apply(index)))
                 .toList();
-        return new ObservedStream(fields[1] + "-" + fields[2], live);
+        return new ObservedStream(fields[1] + "-" + fields[2], live, fields[10]);
     }
 
     private static void flatten(

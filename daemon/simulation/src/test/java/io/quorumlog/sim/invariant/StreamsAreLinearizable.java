@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * With the committed log as the witness: a message vanishes only by a command, each reply fits a state that was current
- * during its request, a refused message is never committed, and no member deletes the file of a live message.
+ * With the committed log as the witness: a message vanishes only by a command or by expiry, each reply fits a state that
+ * was current during its request, and a refused change is never committed.
  */
 public final class StreamsAreLinearizable extends SimulationInvariant {
     private final CommittedLog committed;
@@ -27,8 +27,13 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     /** The last ID of a stream before each message, by the message's value. */
     private final Map<String, String> predecessors = new HashMap<>();
 
-    /** The requests XDEL and DEL that were sent and have not had an effect. */
-    private final List<String> deletions = new ArrayList<>();
+    /** Those that were sent, and have no definite reply. */
+    private final List<StreamChange> changes = new ArrayList<>();
+
+    /** The lowest index of a live message after each committed entry that ends a batch. */
+    private final NavigableMap<Long, Long> lowestIndexes = new TreeMap<>(Map.of(0L, Long.MAX_VALUE));
+
+    private int expired;
 
     StreamsAreLinearizable(final CommittedLog committed, final TableIsReplay tables) {
         this.committed = committed;
@@ -44,8 +49,37 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         return states.get(state).getOrDefault(name, ObservedStream.MISSING);
     }
 
-    public void onDeletion(final String request) {
-        deletions.add(request);
+    /** How many streams have expired. */
+    public int expired() {
+        return expired;
+    }
+
+    /** The lowest index of a live message, when the entries up to this one were committed. */
+    long lowestIndexAfter(final long index) {
+        return lowestIndexes.floorEntry(index).getValue();
+    }
+
+    public StreamChange onChangeSent(final String request) {
+        final StreamChange change = new StreamChange(request, now());
+        changes.add(change);
+        return change;
+    }
+
+    public void onChangeRefused(final StreamChange change) {
+        changes.remove(change);
+    }
+
+    /** @param hasEffect false if the reply is 0 */
+    public void onChangeAnswered(final StreamChange change, final boolean hasEffect) {
+        changes.remove(change);
+        final boolean isTrue = hasEffect
+                ? change.fitsAnEntry
+                : states.subList(change.since, states.size()).stream()
+                        .anyMatch(state -> change.apply(state, 0).equals(state));
+        if (!isTrue) {
+            throw broken(change + " is told that it had " + (hasEffect ? "an" : "no")
+                    + " effect, which was never true during the request; now " + states.get(now()));
+        }
     }
 
     /** Checks that a reply is true of one of the states since its request was sent. */
@@ -90,36 +124,43 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.put(message.stream(), before.with(message));
             states.add(next);
-        } else if (!added.isEmpty() && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
+        } else if ((!added.isEmpty() || !changes.isEmpty())
+                && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
             states.add(ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry));
-            final Set<String> names = new TreeSet<>(states.get(now() - 1).keySet());
-            names.addAll(states.get(now()).keySet());
-            names.forEach(name -> checkRows(name, entry));
+            checkRows(states.get(now() - 1), states.get(now()), entry);
+            lowestIndexes.put(
+                    entry.index(),
+                    states.get(now()).values().stream()
+                            .mapToLong(ObservedStream::lowestIndex)
+                            .min()
+                            .orElse(Long.MAX_VALUE));
         }
     }
 
-    /** The rows must agree with the messages so far, except for a deletion, which always ends its batch. */
-    private void checkRows(final String name, final ObservedEntry entry) {
-        if (!states.get(now()).containsKey(name) && deletions.remove("DEL " + name)) {
+    /** The rows must agree with the messages so far, except for one other change, which always ends its batch. */
+    private void checkRows(
+            final Map<String, ObservedStream> before,
+            final Map<String, ObservedStream> after,
+            final ObservedEntry entry) {
+        boolean isExplained = before.equals(after);
+        for (final StreamChange change : changes) {
+            final boolean fits = change.apply(before, entry.timestampMs()).equals(after);
+            change.fitsAnEntry |= fits;
+            isExplained |= fits;
+        }
+        if (isExplained) {
             return;
         }
-        final ObservedStream before = stream(now() - 1, name);
-        final ObservedStream actual = stream(now(), name);
-        final List<Message> expected = new ArrayList<>(before.messages());
-        expected.removeIf(
-                each -> !actual.messages().contains(each) && deletions.remove("XDEL " + name + " " + each.id()));
-        if (!actual.equals(new ObservedStream(before.lastId(), expected))) {
-            throw broken("after " + entry + ", stream " + name + " is " + actual + " instead of " + before);
+        final Map<String, ObservedStream> unexpired = new TreeMap<>(before);
+        unexpired
+                .entrySet()
+                .removeIf(each -> !after.containsKey(each.getKey())
+                        && each.getValue().expiresAtMs() != 0
+                        && each.getValue().expiresAtMs() < entry.timestampMs());
+        if (!unexpired.equals(after)) {
+            throw broken("after " + entry + " at " + entry.timestampMs() + ", the streams are " + after + " instead of "
+                    + before + ", despite " + changes);
         }
-    }
-
-    @Override
-    void onState(final ObservedMember member, final long firstIndex, final long baseIndex, final int level) {
-        states.get(now()).forEach((name, stream) -> {
-            if (stream.lowestIndex() <= baseIndex) {
-                throw broken(member + " lacks the entries up to " + baseIndex + ", but " + name + " needs "
-                        + stream.lowestIndex());
-            }
-        });
+        expired++;
     }
 }
