@@ -233,8 +233,10 @@ final class FaultPlan {
         clockLieMeanNs = isFixed && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         clockLieLengthNs = random.betweenByMagnitude(10 * MILLISECOND, 2 * SECOND);
         ways = new Ways(random, nodes, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
-        upgrades = isFixed && random.percent(30);
-        firstLevel = isFixed && random.percent(upgrades ? 50 : 20) ? Level.FIRST : Level.NEWEST;
+        // Streams need the newest level, which a cluster with old members often never reaches.
+        final boolean mayBeOld = isFixed && (!WriterPlan.hasStreams(seed) || seed % 5 == 0);
+        upgrades = mayBeOld && random.percent(30);
+        firstLevel = mayBeOld && random.percent(upgrades ? 50 : 20) ? Level.FIRST : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
         final boolean trims = (upgrades || firstLevel > Level.FIRST) && random.percent(80);

@@ -20,16 +20,12 @@ final class SimFailovers {
     private final SimCaller caller;
     private final RequestWording wording;
 
-    /** Null without streams. */
-    private final SimComebacks comebacks;
-
     SimFailovers(final Simulation simulation, final int id, final SimRandom random) {
         this.simulation = simulation;
         this.random = random;
         plan = simulation.plan();
         caller = new SimCaller(simulation, id, random);
         wording = new RequestWording(random);
-        comebacks = WriterPlan.hasStreams(simulation.seed()) ? new SimComebacks(simulation, id, random.split()) : null;
     }
 
     /** Takes a step, and schedules the next one. */
@@ -57,13 +53,9 @@ final class SimFailovers {
 
     /** A follower campaigns as soon as its connection breaks, but the leader steps down only after a timeout. */
     private void cutOff(final int leader) {
-        final long lengthNs = random.between(plan.electionTimeoutNs, 2 * plan.electionTimeoutNs);
-        simulation.network().isolate(leader, lengthNs);
+        simulation.network().isolate(leader, random.between(plan.electionTimeoutNs, 2 * plan.electionTimeoutNs));
         for (int other = 1; other <= plan.nodes; other++) {
             simulation.network().breakConnection(leader, other);
-        }
-        if (comebacks != null) {
-            comebacks.onCutOff(simulation.node(leader), lengthNs);
         }
     }
 

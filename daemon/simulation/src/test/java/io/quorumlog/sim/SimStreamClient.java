@@ -66,13 +66,17 @@ final class SimStreamClient {
         return successes;
     }
 
-    /** Replaces its connection. Returns null if the member is down or runs the first release. */
-    SimConnection connectTo(final SimNode node) {
-        caller.hangUp();
-        return !node.runsFirstRelease() && caller.connectTo(node.id()) ? caller.connection() : null;
+    void connectTo(final SimNode node) {
+        if (!caller.connectTo(node.id())) {
+            throw new AssertionError("member " + node.id() + " is down");
+        }
     }
 
-    void sendAny() {
+    SimConnection connection() {
+        return caller.connection();
+    }
+
+    private void sendAny() {
         final String name = NAMES.get(random.below(1 + random.below(NAMES.size())));
         final ObservedStream seen = rule.stream(rule.now(), name);
         final String someId = seen.messages().isEmpty()
@@ -112,10 +116,18 @@ final class SimStreamClient {
      * @param trimming a length for MAXLEN, or an ID for MINID
      */
     void add(final String name, final String expectedLast, final String trimming, final int padding) {
+        add(name, expectedLast, trimming, "*", padding);
+    }
+
+    void addWithId(final String name, final String messageId) {
+        add(name, null, "24", messageId, 0);
+    }
+
+    private void add(final String name, final String expectedLast, final String trimming, final String messageId, final int padding) {
         final int since = rule.now();
         final String value = id + "." + messages++ + "x".repeat(padding);
         final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast)
-                + (trimming.contains("-") ? " MINID " : " MAXLEN ") + trimming + " * " + trimming + " " + value;
+                + (trimming.contains("-") ? " MINID " : " MAXLEN ") + trimming + " " + messageId + " " + trimming + " " + value;
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
                 rule.onAdded(value, text(reply));
@@ -175,6 +187,16 @@ final class SimStreamClient {
                 simulation.invariants().globalOrder().onTrimmed(from);
             } else {
                 onFailure(request, (Reply.Failure) reply);
+            }
+        });
+    }
+
+    /** A transfer may fail. */
+    void transferTo(final int member) {
+        final String request = "TRANSFER " + member;
+        caller.send(request, RequestWording.words(request, null), reply -> {
+            if (!(reply instanceof Reply.Failure)) {
+                simulation.reached(Outcome.DEPOSED_LEADER_RETURNED);
             }
         });
     }

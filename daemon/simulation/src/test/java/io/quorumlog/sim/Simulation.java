@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * One run: a cluster, its clients and its faults, from one seed.
@@ -31,6 +32,7 @@ final class Simulation {
     private static final int SUCCESSION_TIMEOUTS = 4;
     private static final int SUCCESSION_ROUND_TRIPS = 6;
     private static final long LOOK_NS = 5_000_000;
+    private static final long TWO_PASSES_NS = 2_500_000_000L;
     /** Of an election timeout: so long an answer may take where a blank member has to ask others before it votes. */
     private static final double BLANK_SHARE = 0.45;
     /** Of an election timeout: so long an answer may take for members to elect. */
@@ -283,7 +285,7 @@ final class Simulation {
     }
 
     /** Everything is mended: within bounded time one leader, equal logs, an append answered, no request without an answer. */
-    private void comeToRest() {
+    void comeToRest() {
         final long healedNs = queue.nowNs();
         final SimClient last = clients[0];
         boolean appended = false;
@@ -298,14 +300,16 @@ final class Simulation {
         }
     }
 
-    /** In a quarter of the seeds, a member then loses its disk, and must load the streams from a trimmed log. */
+    /** With fixed members, either a deposed leader returns, or a member loses its disk and loads a trimmed log. */
     private void checkStreams() {
         if (invariants.streams().expired() > 0) {
             reached(Outcome.STREAM_EXPIRED);
         }
+        if (seed % 2 == 0) {
+            new StreamComeback(this).run();
+        }
         final boolean wipes = seed % 4 == 1;
-        new StreamLiveness(this, () -> new SimStreamClient(this, ++lastClientId, false, laterClients.split()))
-                .check(wipes);
+        new StreamLiveness(this).check(wipes);
         if (wipes) {
             final SimNode follower = node(leader().id() % plan.nodes + 1);
             follower.wipe();
@@ -366,8 +370,15 @@ final class Simulation {
         return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
     }
 
-    /** Runs a little further, or fails if too much time has passed. */
-    void lookAgain(final long sinceNs, final String why) {
+    /** Runs until something holds that may take two of the leader's passes over its streams. */
+    void await(final String otherwise, final BooleanSupplier condition) {
+        final long sinceNs = queue.nowNs() + TWO_PASSES_NS;
+        while (!condition.getAsBoolean()) {
+            lookAgain(sinceNs, otherwise);
+        }
+    }
+
+    private void lookAgain(final long sinceNs, final String why) {
         if (isOverdue(sinceNs)) {
             throw new BrokenInvariant(
                     "Liveness", LIVENESS_TIMEOUTS + " election timeouts after everything was healed: " + why);
@@ -513,6 +524,13 @@ final class Simulation {
 
     SimNode node(final int id) {
         return nodes[id - 1];
+    }
+
+    /** A new client that sends only what it is told to. */
+    SimStreamClient streamClientAt(final SimNode node) {
+        final SimStreamClient client = new SimStreamClient(this, ++lastClientId, false, laterClients.split());
+        client.connectTo(node);
+        return client;
     }
 
     SimOperator anyOperator(final SimRandom random) {

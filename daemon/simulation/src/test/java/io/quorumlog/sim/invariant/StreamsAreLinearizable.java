@@ -49,6 +49,11 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         return states.get(state).getOrDefault(name, ObservedStream.MISSING);
     }
 
+    /** Of the streams that exist now. */
+    public Set<String> names() {
+        return states.get(now()).keySet();
+    }
+
     /** How many streams have expired. */
     public int expired() {
         return expired;
