@@ -24,6 +24,8 @@ final class Clients implements AutoCloseable {
                     number,
                     new LibraryClient(number, each, cluster.servers(), history, () -> isEnding, plan.seed + number));
         }
+        number++;
+        start(number, new StreamClient(cluster, history, () -> isEnding, plan.seed + number));
     }
 
     private void start(final int number, final Runnable client) {

@@ -18,6 +18,7 @@ final class History {
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicLong greatestTold = new AtomicLong();
+    private final AtomicLong checkedMessages = new AtomicLong();
     private final Map<LogEntry, LogEntry> entries = new ConcurrentHashMap<>();
     private final Queue<String> events = new ConcurrentLinkedQueue<>();
 
@@ -61,6 +62,15 @@ final class History {
     /** Something was done to the cluster. */
     void event(final String what) {
         events.add(Operation.seconds(nowNs()) + "  " + what);
+    }
+
+    void countCheckedMessage() {
+        checkedMessages.incrementAndGet();
+    }
+
+    /** How many messages {@link StreamClient} has added and read back. */
+    long checkedMessages() {
+        return checkedMessages.get();
     }
 
     int size() {

@@ -252,7 +252,7 @@ final class RawClient implements Runnable {
         return reply instanceof byte[] bytes ? "bulk string of " + Payload.of(bytes) : String.valueOf(reply);
     }
 
-    private static void sleepMs(final long ms) {
+    static void sleepMs(final long ms) {
         try {
             Thread.sleep(ms);
         } catch (final InterruptedException e) {

@@ -23,6 +23,7 @@ final class TormentReport {
     private final long tormentMs;
     private final List<Operation> operations;
     private final long acknowledgedAppends;
+    private final long checkedMessages;
     private final List<String> events;
     private final Map<Fault, Integer> faults;
     private final Map<Fault, Integer> ended;
@@ -45,6 +46,7 @@ final class TormentReport {
         this.tormentMs = tormentMs;
         operations = history.operations();
         acknowledgedAppends = history.acknowledgedAppends();
+        checkedMessages = history.checkedMessages();
         events = history.events();
         faults = injector.counts();
         ended = injector.ended();
@@ -89,7 +91,7 @@ final class TormentReport {
                 + (plan.pageCache ? "page-cache" : "fsync") + ": " + tormentMs / 1_000 + " s, " + operations.size()
                 + " operations, " + entries + " entries, all back " + healingMs + " ms after healing, "
                 + (violations.isEmpty() ? "every promise kept" : violations.size() + " VIOLATIONS"));
-        lines.add("  operations: " + outcomes());
+        lines.add("  operations: " + outcomes() + ", and " + checkedMessages + " stream messages");
         lines.add("  faults: " + faults + (ended.isEmpty() ? "" : ", of which ended members: " + ended));
         final Map<String, List<Fault>> byReason = new TreeMap<>();
         skipped.forEach((fault, reason) ->

@@ -156,6 +156,11 @@ final class TormentRun implements AutoCloseable {
             final long healedNs = System.nanoTime();
             cluster.awaitAllCount();
             healingMs = (System.nanoTime() - healedNs) / 1_000_000;
+            // Otherwise a loss in the last faults would go unnoticed.
+            final long messages = history.checkedMessages();
+            ProcessCluster.untilTrue(
+                    "a message to be added and read",
+                    () -> history.checkedMessages() > messages + 1 || !clients.failures().isEmpty());
         }
         for (final Throwable failure : clients.failures()) {
             violations.add(new Violation("Clients", "a client ended: " + failure, List.of()));
