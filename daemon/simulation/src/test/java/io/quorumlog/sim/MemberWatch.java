@@ -136,7 +136,9 @@ final class MemberWatch {
     /** Its table after a step. */
     void onTable(final ReplicatedTable table) {
         if (table.isReady()) {
-            simulation.invariants().onTable(member, table.rows(), simulation.node(member).log().baseIndex());
+            simulation
+                    .invariants()
+                    .onTable(member, table.rows(), simulation.node(member).log().baseIndex());
         } else if (table.isLoading() && table.rows().bytes() > 0) {
             simulation.reached(Outcome.TABLE_LOADED_IN_SLICES);
         }

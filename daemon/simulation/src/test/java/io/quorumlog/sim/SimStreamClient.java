@@ -123,11 +123,17 @@ final class SimStreamClient {
         add(name, null, "24", messageId, 0);
     }
 
-    private void add(final String name, final String expectedLast, final String trimming, final String messageId, final int padding) {
+    private void add(
+            final String name,
+            final String expectedLast,
+            final String trimming,
+            final String messageId,
+            final int padding) {
         final int since = rule.now();
         final String value = id + "." + messages++ + "x".repeat(padding);
         final String request = "XADD " + name + (expectedLast == null ? "" : " IFLAST " + expectedLast)
-                + (trimming.contains("-") ? " MINID " : " MAXLEN ") + trimming + " " + messageId + " " + trimming + " " + value;
+                + (trimming.contains("-") ? " MINID " : " MAXLEN ") + trimming + " " + messageId + " " + trimming + " "
+                + value;
         caller.send(request, RequestWording.words(request, null), reply -> {
             if (!(reply instanceof Reply.Failure failure)) {
                 rule.onAdded(value, text(reply));

@@ -34,7 +34,9 @@ final class StreamComeback {
         simulation.members().forEach(other -> simulation.network().breakConnection(former.id(), other));
         client.change("DEL " + String.join(" ", SimStreamClient.NAMES));
         fillAndSearch(client);
-        simulation.await("no successor is elected", () -> simulation.leader() != null && simulation.leader().term() > term);
+        simulation.await(
+                "no successor is elected",
+                () -> simulation.leader() != null && simulation.leader().term() > term);
         final SimStreamClient successors = simulation.streamClientAt(simulation.leader());
         fillAndSearch(successors);
         simulation.await("a successor does not answer", successors::isAnswered);

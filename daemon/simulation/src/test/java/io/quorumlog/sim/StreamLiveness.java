@@ -39,7 +39,8 @@ final class StreamLiveness {
         final long kept = rule.stream(rule.now(), AWAITED).lowestIndex();
         final long end = simulation.invariants().committed().lastIndex() + 1;
         write(() -> writer.call("TRIM " + end, reply -> {}));
-        simulation.await("a trim causes no checkpoint", () -> simulation.leader().log().checkpointStart() >= end);
+        simulation.await(
+                "a trim causes no checkpoint", () -> simulation.leader().log().checkpointStart() >= end);
         for (int bytes = 0; fillsAFrame && bytes < PeerLimits.MAX_BATCH_BYTES; bytes += FILLER_BYTES) {
             write(() -> writer.add("filler", null, "0", FILLER_BYTES));
         }
@@ -64,11 +65,13 @@ final class StreamLiveness {
     }
 
     private void wakeReaders() {
-        final List<SimStreamClient> readers = members.stream().map(simulation::streamClientAt).toList();
+        final List<SimStreamClient> readers =
+                members.stream().map(simulation::streamClientAt).toList();
         readers.forEach(reader -> reader.readAfter(AWAITED, "0-0", 0));
         simulation.pass(simulation.plan().electionTimeoutNs);
         write(() -> writer.add(AWAITED, null, "1", 0));
-        simulation.await("a blocked reader is not woken", () -> readers.stream().allMatch(reader -> reader.successes() == 1));
+        simulation.await(
+                "a blocked reader is not woken", () -> readers.stream().allMatch(reader -> reader.successes() == 1));
     }
 
     private void write(final Runnable request) {

@@ -87,9 +87,12 @@ final class StreamsIT {
             final List<String> acknowledged = messages(producer.lines());
             final String last = acknowledged.get(acknowledged.size() - 1);
             final List<String> consumed = messages(consumer.awaitLines(last, lines -> lines.contains(last)));
-            final List<Integer> numbers = consumed.stream().map(StreamsIT::number).toList();
+            final List<Integer> numbers =
+                    consumed.stream().map(StreamsIT::number).toList();
             assertEquals(numbers.stream().sorted().distinct().toList(), numbers);
-            assertEquals(acknowledged, consumed.stream().filter(acknowledged::contains).toList());
+            assertEquals(
+                    acknowledged,
+                    consumed.stream().filter(acknowledged::contains).toList());
 
             final List<String> all = globalOrder();
             checkStored("events", consumed, all);
@@ -109,13 +112,17 @@ final class StreamsIT {
                 programs.stream().map(each -> messages(each.lines()).size()).toList();
         for (int i = 0; i < programs.size(); i++) {
             final int wanted = before.get(i) + MANY;
-            programs.get(i).awaitLines(MANY + " more messages", lines -> messages(lines).size() >= wanted);
+            programs.get(i)
+                    .awaitLines(
+                            MANY + " more messages", lines -> messages(lines).size() >= wanted);
         }
     }
 
     /** Without the errors that ioredis reports. */
     private static List<String> messages(final List<String> lines) {
-        return lines.stream().filter(line -> line.matches("\\S+ \\d+-\\d+ \\d+")).toList();
+        return lines.stream()
+                .filter(line -> line.matches("\\S+ \\d+-\\d+ \\d+"))
+                .toList();
     }
 
     private static int number(final String message) {

@@ -27,11 +27,12 @@ final class RandomRedisCommands {
     private static final long FUTURE_MS = 9_000_000_000_000L;
     private static final int RECENT_IDS = 60;
     private static final String MAX = "18446744073709551615";
-    private static final String[] ODD_WORDS = (" x - + ( (- (+ -1 -0 0 0-0 (0-0 0-* 1- -1-1 1-2-3 007 1.5 1-* *-1 * $ > = ~"
-                    + " COUNT BLOCK MAXLEN MINID LIMIT NOMKSTREAM STREAMS NOACK GROUP FULL MATCH TYPE NX ENTRIESADDED"
-                    + " 9223372036854775807 9223372036854775808 -9223372036854775807 18446744073709551616 "
-                    + MAX + " 1-" + MAX + " (" + MAX + "-" + MAX)
-            .split(" ");
+    private static final String[] ODD_WORDS =
+            (" x - + ( (- (+ -1 -0 0 0-0 (0-0 0-* 1- -1-1 1-2-3 007 1.5 1-* *-1 * $ > = ~"
+                            + " COUNT BLOCK MAXLEN MINID LIMIT NOMKSTREAM STREAMS NOACK GROUP FULL MATCH TYPE NX ENTRIESADDED"
+                            + " 9223372036854775807 9223372036854775808 -9223372036854775807 18446744073709551616 "
+                            + MAX + " 1-" + MAX + " (" + MAX + "-" + MAX)
+                    .split(" ");
 
     private static final Pattern NOT_COMPARABLE = Pattern.compile(
             String.join(
@@ -110,7 +111,8 @@ final class RandomRedisCommands {
         } else if (choice < 350) {
             final long seconds = EXPIRY_STEP_SECONDS * (++expiries * 7919 % 100_003 + 1);
             return any("EXPIRE " + key + " " + seconds, "PEXPIRE " + key + " " + 1000 * seconds)
-                    + maybe(2, any(" NX", " XX", " GT", " lt")) + maybe(5, any(" NX", " XX", " GT", " LT"));
+                    + maybe(2, any(" NX", " XX", " GT", " lt"))
+                    + maybe(5, any(" NX", " XX", " GT", " LT"));
         } else if (choice < 360) {
             return "SCAN 0" + maybe(2, " MATCH " + any("*", "s?", "s*", "[fp]*t*", "[^s]*", "\\s[0-1]", key))
                     + maybe(2, " COUNT " + random.nextInt(12)) + maybe(4, " TYPE " + any("stream", "STREAM", "hash"));

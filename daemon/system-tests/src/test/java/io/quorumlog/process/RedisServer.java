@@ -31,7 +31,8 @@ final class RedisServer implements AutoCloseable {
                 .start();
         try {
             ProcessCluster.untilTrue(
-                    "Redis to start", () -> !process.isAlive() || Files.readString(log).contains("Ready to accept"));
+                    "Redis to start",
+                    () -> !process.isAlive() || Files.readString(log).contains("Ready to accept"));
             assertTrue(process.isAlive(), Files.readString(log));
         } catch (final RuntimeException e) {
             close();

@@ -160,7 +160,8 @@ final class TormentRun implements AutoCloseable {
             final long messages = history.checkedMessages();
             ProcessCluster.untilTrue(
                     "a message to be added and read",
-                    () -> history.checkedMessages() > messages + 1 || !clients.failures().isEmpty());
+                    () -> history.checkedMessages() > messages + 1
+                            || !clients.failures().isEmpty());
         }
         for (final Throwable failure : clients.failures()) {
             violations.add(new Violation("Clients", "a client ended: " + failure, List.of()));

@@ -14,7 +14,8 @@ final class MessagesAreKept extends SimulationInvariant {
 
     @Override
     void onCommitted(final ObservedEntry entry) {
-        if (entry.kind() == RecordKind.CHECKPOINT && Agreement.neededFrom(entry) > streams.lowestIndexAfter(entry.index())) {
+        if (entry.kind() == RecordKind.CHECKPOINT
+                && Agreement.neededFrom(entry) > streams.lowestIndexAfter(entry.index())) {
             throw broken(entry + " releases the entries before " + Agreement.neededFrom(entry) + ", but message "
                     + streams.lowestIndexAfter(entry.index()) + " is live");
         }
@@ -28,7 +29,9 @@ final class MessagesAreKept extends SimulationInvariant {
     /** A member that is catching up has the table of an earlier state, in which other messages were live. */
     void onReadyTable(final ObservedMember member, final long baseIndex) {
         final long last = member.lastIndex();
-        if (baseIndex > 0 && last <= committed.lastIndex() && committed.entry(last).term() == member.lastTerm()) {
+        if (baseIndex > 0
+                && last <= committed.lastIndex()
+                && committed.entry(last).term() == member.lastTerm()) {
             checkHolds(member, baseIndex, last);
         }
     }

@@ -57,13 +57,15 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         if (message.trimming().contains("-")) {
             all.removeIf(each -> each.compareTo(message.trimming()) < 0);
         } else {
-            all.subList(0, Math.max(0, all.size() - Integer.parseInt(message.trimming()))).clear();
+            all.subList(0, Math.max(0, all.size() - Integer.parseInt(message.trimming())))
+                    .clear();
         }
         return new ObservedStream(message.id(), all, expiresAtMs);
     }
 
     ObservedStream without(final Predicate<Message> isRemoved) {
-        return new ObservedStream(lastId, messages.stream().filter(isRemoved.negate()).toList(), expiresAtMs);
+        return new ObservedStream(
+                lastId, messages.stream().filter(isRemoved.negate()).toList(), expiresAtMs);
     }
 
     ObservedStream expiringAt(final long timeMs) {
