@@ -110,6 +110,8 @@ enum Outcome {
     STREAM_EXPIRED,
     ALL_STREAMS_DELETED,
     IFLAST_CONFLICT,
+    TRANSACTION_COMMITTED,
+    WATCH_FAILED,
     MESSAGE_READ_IN_LOG_ORDER,
     /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */
     DEPOSED_LEADER_RETURNED,

@@ -64,6 +64,7 @@ final class Simulation {
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
     private final List<SimStreamClient> streamClients = new ArrayList<>();
+    private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
 
@@ -117,6 +118,9 @@ final class Simulation {
         while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
+        while (WriterPlan.hasTransactions(seed) && transactionClients.size() < STREAM_CLIENTS) {
+            transactionClients.add(new SimTransactionClient(this, ++id, transactionClients.isEmpty(), random.split()));
+        }
         lastClientId = id;
         laterClients = random.split();
         membershipLiveness = new MembershipLiveness(this, operators);
@@ -138,6 +142,7 @@ final class Simulation {
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
             streamClients.forEach(client -> queue.at(0, client::step));
+            transactionClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
             faults.start();
             runUntil(plan.durationNs);
@@ -433,6 +438,9 @@ final class Simulation {
         }
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
+        }
+        if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {
+            return "a transaction is not answered";
         }
         if (!streamClients.stream().allMatch(SimStreamClient::isAnswered)) {
             return "a stream command is not answered";

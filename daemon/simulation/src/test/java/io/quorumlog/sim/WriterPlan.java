@@ -32,6 +32,9 @@ record WriterPlan(
     /** The first seed of a block that also has streams. Its even seeds have failovers, and every fourth has membership changes. */
     static final long STREAM_BLOCK = 5 * BLOCK;
 
+    /** The first seed of the end of that block, which also has transactions and idempotent IDs. */
+    static final long TRANSACTION_BLOCK = STREAM_BLOCK + 9_000;
+
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
@@ -45,6 +48,10 @@ record WriterPlan(
 
     static boolean hasStreams(final long seed) {
         return seed >= STREAM_BLOCK && seed < STREAM_BLOCK + BLOCK;
+    }
+
+    static boolean hasTransactions(final long seed) {
+        return hasStreams(seed) && seed >= TRANSACTION_BLOCK;
     }
 
     static WriterPlan draw(final long seed, final SimRandom random) {

@@ -33,6 +33,7 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
+    private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
@@ -76,12 +77,17 @@ public final class Invariants {
             tables,
             writers,
             streams,
+            transactions,
             messages,
         };
     }
 
     public CommittedLog committed() {
         return committed;
+    }
+
+    public TransactionsAreAtomic transactions() {
+        return transactions;
     }
 
     public StreamsAreLinearizable streams() {
