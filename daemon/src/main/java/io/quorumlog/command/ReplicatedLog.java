@@ -94,6 +94,10 @@ public interface ReplicatedLog {
     /** Index of the last committed client entry; 0 if there is none. */
     long committedClientIndex();
 
+    /**
+     * While a {@linkplain Proposer#draft draft} is open, this and {@link #confirmedRead} are {@link Long#MAX_VALUE}. So the
+     * commands of a transaction reply at once, and only EXEC waits.
+     */
     long commitIndex();
 
     /** Term of the entry at an index from {@link #baseIndex()} to {@link #lastIndex()}. */
@@ -119,6 +123,16 @@ public interface ReplicatedLog {
      * {@link NodeStatus#members}.
      */
     long connectedMembers();
+
+    /**
+     * On a leader, the number of connected voters apart from itself that have reported to store the log up to an index.
+     *
+     * @param mustBeFlushed whether members with {@code durability=page-cache} are left out
+     */
+    int followersWith(long index, boolean mustBeFlushed);
+
+    /** The index up to which this node's log is flushed; negative with {@code durability=page-cache}. */
+    long flushedIndex();
 
     /** Changes whenever the members, their addresses or their right to vote may have changed. */
     int membersVersion();

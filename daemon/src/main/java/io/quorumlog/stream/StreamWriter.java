@@ -26,6 +26,8 @@ public final class StreamWriter {
     private final StreamRow stream;
     private final StreamIndex index;
     private final GroupWriter groups;
+    private final Watches watches;
+    private final IdmpRows idmp;
     private final int maxMessageBytes;
     private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
@@ -39,12 +41,16 @@ public final class StreamWriter {
             final StreamRow stream,
             final StreamIndex index,
             final GroupWriter groups,
+            final Watches watches,
+            final IdmpRows idmp,
             final int maxEntryBytes) {
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
         this.index = index;
         this.groups = groups;
+        this.watches = watches;
+        this.idmp = idmp;
         maxMessageBytes =
                 Math.min(maxEntryBytes, Math.max(maxEntryBytes, PeerLimits.MAX_BATCH_BYTES) - INDEX_ALLOWANCE_BYTES);
     }
@@ -64,11 +70,11 @@ public final class StreamWriter {
         return message;
     }
 
-    /** Covers one {@link #add} and one {@link #trim}. Returns false if Raft accepts nothing now. */
-    public boolean reserveAdd(final int payloadLength) {
+    /** Covers one {@link #add}, one {@link #trim}, and other effects. Returns false if Raft accepts nothing now. */
+    public boolean reserveAdd(final int payloadLength, final int otherEffectBytes) {
         final int nodes = index.nodesForAdd(stream);
         final int listBytes = nodes * index.maxListBytes();
-        return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes());
+        return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes() + otherEffectBytes);
     }
 
     /** Covers this many calls of {@link #remove}. */
@@ -79,7 +85,7 @@ public final class StreamWriter {
 
     /** Covers one of the other changes. */
     public boolean reserveChange() {
-        return reserve(changeBytes() + GroupWriter.DELETE_GROUPS_BYTES);
+        return reserve(changeBytes() + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
     /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
@@ -92,7 +98,7 @@ public final class StreamWriter {
     }
 
     public int deleteBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream) + GroupWriter.DELETE_GROUPS_BYTES;
+        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
     /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
@@ -135,6 +141,7 @@ public final class StreamWriter {
 
     /** No live message may be above {@code lastId}. */
     public void setIds(final StreamId lastId, final StreamId maxDeletedId, final long entriesAdded) {
+        watches.onChange();
         stream.lastId.set(lastId);
         stream.maxDeletedId.set(maxDeletedId);
         stream.entriesAdded = entriesAdded;
@@ -142,6 +149,9 @@ public final class StreamWriter {
 
     /** 0 means never. */
     public void expireAt(final long timeMs) {
+        if (timeMs != stream.expiresAtMs) {
+            watches.onChange();
+        }
         stream.expiresAtMs = timeMs;
         nextExpiryMs = timeMs == 0 ? nextExpiryMs : Math.min(nextExpiryMs, timeMs);
     }
@@ -152,6 +162,8 @@ public final class StreamWriter {
 
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
+        watches.onChange();
+        idmp.deleteOfStream();
         index.drop(stream);
         groups.deleteGroups();
         proposer.delete(stream.buffer, stream.keyLength);
@@ -160,9 +172,11 @@ public final class StreamWriter {
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + GroupWriter.DELETE_GROUPS_BYTES)) {
+        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
+        watches.beforeDeleteAll();
+        idmp.deleteAll();
         type.putByte(0, StreamRow.TYPE);
         proposer.clear(type, 1);
         type.putByte(0, StreamIndex.TYPE);

@@ -24,6 +24,8 @@ public final class Streams {
     private final StreamWriter writer;
     private final StreamTree tree;
     private final Groups groups;
+    private final Watches watches;
+    private final IdmpRows idmp;
     private final Row row = new Row();
     private long wallMs;
     private boolean mayExpire;
@@ -33,10 +35,12 @@ public final class Streams {
         this.log = log;
         this.table = table;
         rows = table.rows();
-        reader = new StreamReader(log, table.limits().streamSeeks());
+        reader = new StreamReader(log, proposer, table.limits().streamSeeks());
         index = new StreamIndex(table, proposer, reader);
         groups = new Groups(log, rows, proposer, stream);
-        writer = new StreamWriter(log, proposer, stream, index, groups.writer(), maxEntryBytes);
+        watches = new Watches(rows, stream);
+        idmp = new IdmpRows(rows, proposer, stream);
+        writer = new StreamWriter(log, proposer, stream, index, groups.writer(), watches, idmp, maxEntryBytes);
         tree = new StreamTree(reader);
     }
 
@@ -151,6 +155,14 @@ public final class Streams {
 
     public StreamReader reader() {
         return reader;
+    }
+
+    public IdmpRows idmp() {
+        return idmp;
+    }
+
+    public Watches watches() {
+        return watches;
     }
 
     public StreamWriter writer() {

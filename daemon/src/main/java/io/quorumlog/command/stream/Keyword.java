@@ -23,6 +23,10 @@ enum Keyword {
     GT,
     HELP,
     IDLE,
+    IDMP,
+    IDMPAUTO,
+    IDMP_DURATION,
+    IDMP_MAXSIZE,
     IFLAST,
     JUSTID,
     LASTID,
@@ -46,7 +50,7 @@ enum Keyword {
     XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.
-    private final byte[] word = name().getBytes(US_ASCII);
+    private final byte[] word = name().replace('_', '-').getBytes(US_ASCII);
 
     boolean isAt(final Request request, final int argument) {
         return request.argumentEqualsIgnoreCase(argument, word);

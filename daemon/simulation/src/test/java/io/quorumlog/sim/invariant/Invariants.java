@@ -33,6 +33,9 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
+    private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
+    private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
+    private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
     private final Memberships memberships;
     private final SimulationInvariant[] rules;
@@ -74,6 +77,8 @@ public final class Invariants {
             tables,
             writers,
             streams,
+            transactions,
+            messages,
         };
     }
 
@@ -81,8 +86,16 @@ public final class Invariants {
         return committed;
     }
 
+    public TransactionsAreAtomic transactions() {
+        return transactions;
+    }
+
     public StreamsAreLinearizable streams() {
         return streams;
+    }
+
+    public AllIsInLogOrder globalOrder() {
+        return globalOrder;
     }
 
     public Memberships memberships() {
@@ -216,8 +229,9 @@ public final class Invariants {
     }
 
     /** The rows of a member whose table is ready, after a step. */
-    public void onTable(final int id, final RowMap rows) {
+    public void onTable(final int id, final RowMap rows, final long baseIndex) {
         tables.check(member(id), rows);
+        messages.onReadyTable(member(id), baseIndex);
     }
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */

@@ -1,4 +1,4 @@
-package io.quorumlog.replica;
+package io.quorumlog.process;
 
 import java.util.ArrayList;
 import java.util.List;
