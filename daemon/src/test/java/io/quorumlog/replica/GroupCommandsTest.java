@@ -67,6 +67,28 @@ class GroupCommandsTest {
     }
 
     @Test
+    void transactionRunsGroupCommandsInOneBatchAndNeverBlocks() {
+        final String reply = member.ask(
+                "MULTI",
+                "XGROUP CREATE t g 0 MKSTREAM",
+                "XREADGROUP GROUP g a BLOCK 0 STREAMS t >",
+                "XADD t 1 f v",
+                "XADD t 2 f v",
+                "XREADGROUP GROUP g a COUNT 1 STREAMS t >",
+                "XCLAIM t g b 0 2 FORCE JUSTID",
+                "XACK t g 1",
+                "XGROUP DESTROY s g",
+                "XPENDING t g",
+                "EXEC");
+        final String pending = "*4 :1 $3 2-0 $3 2-0 *1 *2 $1 b $1 1";
+        assertEquals(
+                "*9 +OK *-1 $3 1-0 $3 2-0 *1 *2 $1 t *1 *2 $3 1-0 *2 $1 f $1 v *1 $3 2-0 :1 :1 " + pending,
+                reply.substring(reply.indexOf("*9")));
+        member.restart();
+        assertEquals(pending + " *0", member.ask("XPENDING t g", "XINFO GROUPS s"));
+    }
+
+    @Test
     void lagCountsTheLiveMessagesThatAreNotDelivered() {
         member.ask(adds("s", 1, 100));
         member.ask("XREADGROUP GROUP g a COUNT 10 STREAMS s >", "XDEL s 5 50 60");

@@ -64,6 +64,7 @@ final class Simulation {
     private final List<SimWriter> writers = new ArrayList<>();
     private final List<SimFreshReader> freshReaders = new ArrayList<>();
     private final List<SimStreamClient> streamClients = new ArrayList<>();
+    private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
@@ -118,6 +119,9 @@ final class Simulation {
         while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
+        while (WriterPlan.hasGroups(seed) && groupClients.size() < STREAM_CLIENTS) {
+            groupClients.add(new SimGroupClient(this, ++id, random.split()));
+        }
         while (WriterPlan.hasTransactions(seed) && transactionClients.size() < STREAM_CLIENTS) {
             transactionClients.add(new SimTransactionClient(this, ++id, transactionClients.isEmpty(), random.split()));
         }
@@ -142,6 +146,7 @@ final class Simulation {
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
             streamClients.forEach(client -> queue.at(0, client::step));
+            groupClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
             faults.start();
@@ -438,6 +443,9 @@ final class Simulation {
         }
         if (!freshReaders.stream().allMatch(SimFreshReader::isAnswered)) {
             return "a fresh read is not answered";
+        }
+        if (!groupClients.stream().allMatch(SimGroupClient::isAnswered)) {
+            return "a consumer is not answered";
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {
             return "a transaction is not answered";

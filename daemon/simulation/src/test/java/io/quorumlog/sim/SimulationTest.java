@@ -15,6 +15,7 @@ class SimulationTest {
     private static final long FAILOVER_SEEDS = 30;
     private static final long MEMBERSHIP_SEEDS = 30;
     private static final long STREAM_SEEDS = 30;
+    private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
     private static final long ALL_SEEDS = 2_600;
 
@@ -26,6 +27,7 @@ class SimulationTest {
         tally.add(run(WriterPlan.FAILOVER_BLOCK + 1, WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS));
         tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS));
         tally.add(run(WriterPlan.STREAM_BLOCK + 1, WriterPlan.STREAM_BLOCK + STREAM_SEEDS));
+        tally.add(run(WriterPlan.GROUP_BLOCK + 1, WriterPlan.GROUP_BLOCK + GROUP_SEEDS));
         tally.add(run(WriterPlan.TRANSACTION_BLOCK + 1, WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }

@@ -35,6 +35,9 @@ record WriterPlan(
     /** The first seed of the end of that block, which also has transactions and idempotent IDs. */
     static final long TRANSACTION_BLOCK = STREAM_BLOCK + 9_000;
 
+    /** From this seed up to the transactions, there is also a consumer group. */
+    static final long GROUP_BLOCK = STREAM_BLOCK + 8_000;
+
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
@@ -48,6 +51,10 @@ record WriterPlan(
 
     static boolean hasStreams(final long seed) {
         return seed >= STREAM_BLOCK && seed < STREAM_BLOCK + BLOCK;
+    }
+
+    static boolean hasGroups(final long seed) {
+        return seed >= GROUP_BLOCK && seed < TRANSACTION_BLOCK;
     }
 
     static boolean hasTransactions(final long seed) {

@@ -33,6 +33,7 @@ public final class Invariants {
     private final TableIsReplay tables = new TableIsReplay();
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
+    private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
@@ -78,12 +79,17 @@ public final class Invariants {
             writers,
             streams,
             transactions,
+            groups,
             messages,
         };
     }
 
     public CommittedLog committed() {
         return committed;
+    }
+
+    public DeliveryIsAtLeastOnce groups() {
+        return groups;
     }
 
     public TransactionsAreAtomic transactions() {

@@ -1,0 +1,69 @@
+package io.quorumlog.sim.invariant;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The simulation's one consumer group as the committed log describes it, decoded without the product's classes.
+ *
+ * @param number 0 if there is no group
+ * @param pending the consumer of each pending message, by the message's ID
+ * @param counts the stored numbers of pending messages that are not 0, by consumer, and under {@link #TOTAL} the group's
+ */
+record ObservedGroup(long number, String lastId, SortedMap<String, String> pending, Map<String, Long> counts) {
+    static final String TOTAL = "*";
+
+    private static final int KIND_IN_KEY = 17;
+
+    static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
+        long number = 0;
+        String lastId = "0-0";
+        final SortedMap<String, String> pending = new TreeMap<>();
+        final Map<String, Long> counts = new HashMap<>();
+        final Map<Long, String> names = new HashMap<>();
+        for (final Map.Entry<byte[], byte[]> row : rows.entrySet()) {
+            final byte[] key = row.getKey();
+            final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(LITTLE_ENDIAN);
+            if (key[0] == 'g') {
+                number = value.getLong();
+                lastId = value.getLong() + "-" + value.getLong();
+                counts.put(TOTAL, value.getLong(4 * Long.BYTES));
+            } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'n') {
+                final long count = value.getLong(Long.BYTES);
+                final String name = US_ASCII.decode(value.position(2 * Long.BYTES)).toString();
+                names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
+                counts.put(name, count);
+            } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {
+                addRun(value, names, pending);
+            }
+        }
+        counts.values().removeIf(count -> count == 0);
+        return new ObservedGroup(number, lastId, pending, counts);
+    }
+
+    private static void addRun(final ByteBuffer run, final Map<Long, String> names, final Map<String, String> pending) {
+        final String consumer = names.getOrDefault(next(run), "nobody");
+        next(run);
+        next(run);
+        long ms = 0;
+        long sequence = 0;
+        while (run.hasRemaining()) {
+            final long later = next(run);
+            ms += later;
+            sequence = next(run) + (later == 0 ? sequence : 0);
+            pending.put(ms + "-" + sequence, consumer);
+        }
+    }
+
+    private static long next(final ByteBuffer bytes) {
+        final byte lowest = bytes.get();
+        return lowest >= 0 ? lowest : (lowest & 0x7F) + 128 * next(bytes);
+    }
+}
