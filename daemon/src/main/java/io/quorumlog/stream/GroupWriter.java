@@ -134,7 +134,8 @@ public final class GroupWriter {
 
     /** The next log index, and above it a count that tells the number from that of a stream which a message creates. */
     private long newNumber() {
-        numbersAtIndex = numberedIndex == log.lastIndex() ? numbersAtIndex + 1 : 1;
+        // Only discarded drafts can use up the count, and their numbers are free again.
+        numbersAtIndex = numberedIndex == log.lastIndex() ? numbersAtIndex % (-1L >>> INDEX_BITS) + 1 : 1;
         numberedIndex = log.lastIndex();
         return numbersAtIndex << INDEX_BITS | (numberedIndex + 1);
     }

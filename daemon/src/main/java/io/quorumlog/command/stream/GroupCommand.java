@@ -68,6 +68,21 @@ public final class GroupCommand {
                 : context.fail(Subcommands.unknown(request));
     }
 
+    /** The error for an unknown subcommand or a wrong number of arguments; otherwise null. */
+    static @Nullable String syntaxError(final Request request) {
+        for (final Keyword subcommand : SUBCOMMANDS) {
+            if (subcommand.isAt(request, 1)) {
+                return takes(subcommand, request.argumentCount()) ? null : Subcommands.wrongCount(request);
+            }
+        }
+        return Subcommands.unknown(request);
+    }
+
+    private static boolean takes(final Keyword subcommand, final int words) {
+        final boolean hasOptions = subcommand == Keyword.CREATE || subcommand == Keyword.SETID;
+        return hasOptions ? words >= OPTIONS : words == (subcommand == Keyword.DESTROY ? GROUP : CONSUMER) + 1;
+    }
+
     private Outcome run(final Keyword subcommand) {
         final String error = parse(subcommand);
         final Parts parts = Parts.of(context);
@@ -101,8 +116,7 @@ public final class GroupCommand {
 
     private @Nullable String parse(final Keyword subcommand) {
         final int words = request.argumentCount();
-        final boolean hasOptions = subcommand == Keyword.CREATE || subcommand == Keyword.SETID;
-        if (hasOptions ? words < OPTIONS : words != (subcommand == Keyword.DESTROY ? GROUP : CONSUMER) + 1) {
+        if (!takes(subcommand, words)) {
             return Subcommands.wrongCount(request);
         }
         for (int at = OPTIONS; at < words; at++) {

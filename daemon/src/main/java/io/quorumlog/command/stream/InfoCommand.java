@@ -64,7 +64,7 @@ public final class InfoCommand {
         return GroupInfo.prefetch(context) ? full(most, context) : null;
     }
 
-    private static @Nullable String syntaxError(final Request request) {
+    static @Nullable String syntaxError(final Request request) {
         final int words = request.argumentCount();
         final boolean isComplete;
         if (Keyword.STREAM.isAt(request, 1)) {

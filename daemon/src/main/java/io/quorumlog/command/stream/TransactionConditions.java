@@ -34,6 +34,17 @@ public final class TransactionConditions {
         return context.ok();
     }
 
+    /** The error for an unknown or incomplete subcommand, which aborts a transaction as an unknown command does. */
+    public static @Nullable String syntax(final Command command, final Request request) {
+        if (command != Command.XINFO && command != Command.XGROUP) {
+            return null;
+        }
+        if (Keyword.HELP.isAt(request, 1)) {
+            return request.argumentCount() == 2 ? null : Subcommands.wrongCount(request);
+        }
+        return command == Command.XINFO ? InfoCommand.syntaxError(request) : GroupCommand.syntaxError(request);
+    }
+
     /** Returns null if this node can decide stream commands now. */
     public static @Nullable Outcome readiness(final Request exec, final CommandContext context) {
         return StreamChecks.write(exec, context);

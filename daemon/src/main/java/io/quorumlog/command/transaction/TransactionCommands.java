@@ -70,7 +70,7 @@ public final class TransactionCommands {
 
     public static Outcome queue(final Command command, final Request request, final CommandContext context) {
         final boolean isAppend = command.payloadArgument() > 0;
-        final String error = isAppend ? BatchAppends.syntax(command, request) : null;
+        final String error = isAppend ? BatchAppends.syntax(command, request) : TransactionConditions.syntax(command, request);
         if (error != null) {
             return context.fail(error);
         }

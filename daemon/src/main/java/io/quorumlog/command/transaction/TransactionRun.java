@@ -17,6 +17,7 @@ import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.StreamReader;
 import io.quorumlog.table.Draft;
 import java.util.List;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class TransactionRun {
     private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
 
-    /** Of SCANs, and of the further parts of commands that take several iterations outside of a transaction. */
+    /** They may search many rows without a reply or an effect that another limit would count. */
+    private static final Set<Command> SLOW = Set.of(Command.SCAN, Command.XPENDING, Command.XAUTOCLAIM);
+
+    /** Of those, and of the further parts of commands that take several iterations outside of a transaction. */
     private static final int MAX_SLOW_STEPS = 256;
 
     /** Each attempt may read this many more nodes than the one before it, whose nodes are in a cache by then. */
@@ -141,7 +145,7 @@ final class TransactionRun {
             outcome = handlers.run(command, request, inner);
             inner.onAttempt(outcome == Outcome.TAKEN);
             inner.pending().answer(inner);
-            slowSteps += outcome != Outcome.TAKEN || command == Command.SCAN ? 1 : 0;
+            slowSteps += outcome != Outcome.TAKEN || SLOW.contains(command) ? 1 : 0;
             final String limit = brokenLimit();
             if (limit != null) {
                 return abort(limit);
@@ -184,7 +188,7 @@ final class TransactionRun {
         }
         return slowSteps > MAX_SLOW_STEPS
                 ? "a transaction is limited to " + MAX_SLOW_STEPS
-                        + " SCANs and further parts of long commands; nothing was executed"
+                        + " SCANs, XPENDINGs, XAUTOCLAIMs and further parts of long commands; nothing was executed"
                 : null;
     }
 
