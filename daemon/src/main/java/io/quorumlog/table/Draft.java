@@ -185,8 +185,8 @@ public final class Draft {
     public void propose(final Runnable appendClientEntries) {
         isOpen = false;
         if (!isEmpty()) {
-            // It can't fail: Raft accepted proposals when the draft was changed, and has had no input since.
-            proposer.reserve(clientEntries + entries.size(), payloadBytes, effectBytes);
+            // Raft accepted proposals when the draft was changed, and has had no input since.
+            proposer.openBatch(batchBytes());
             appendClientEntries.run();
             for (final Entry entry : entries) {
                 proposer.appendReferenced(

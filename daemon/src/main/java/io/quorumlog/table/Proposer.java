@@ -76,6 +76,12 @@ public final class Proposer {
         if (!prepare(effectBytes > 0)) {
             return false;
         }
+        openBatch(bytes);
+        return true;
+    }
+
+    /** Starts a batch with records of this size, apart from its table entry's own. Raft has just accepted proposals. */
+    void openBatch(final int bytes) {
         final int needed = bytes + EMPTY_TABLE_ENTRY_BYTES;
         log.reserveBatch(needed);
         int size = SHARED_BATCH_BYTES;
@@ -84,7 +90,6 @@ public final class Proposer {
         }
         room = Math.max(0, size - needed);
         isOpen = true;
-        return true;
     }
 
     /** Starts the table if it is needed for the first time. Returns whether Raft accepts proposals. */

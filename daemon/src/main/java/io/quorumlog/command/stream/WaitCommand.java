@@ -49,7 +49,7 @@ public final class WaitCommand implements ActiveCommand {
         return log.proposer().draft().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
     }
 
-    /** @param isForFlush true for WAITAOF */
+    /** Runs WAITAOF if {@code isForFlush}, and otherwise WAIT. */
     public static Outcome run(final Request request, final boolean isForFlush, final CommandContext context) {
         final String error = isForFlush ? flushError(request, context.log()) : error(request);
         if (error != null) {

@@ -111,7 +111,7 @@ public final class BatchAppends {
         return IndexReply.APPENDED.queue(log.lastIndex(), count, transaction.writer(), transaction.firstSeq(), context);
     }
 
-    /** @param endsReservation false if other entries or changes follow */
+    /** Appends the entries. {@code endsReservation} is false if other entries or changes follow. */
     public static void appendReserved(final boolean endsReservation, final CommandContext context) {
         final Transaction transaction = context.transaction();
         final ReplicatedLog log = context.log();
