@@ -20,7 +20,8 @@ class GroupTransactionTest {
     private final SingleMember member = new SingleMember(3 * SingleMember.MAX_ENTRY_BYTES, TableLimits.DEFAULT);
 
     private static String withoutTimes(final String reply) {
-        return reply.replaceAll("(idle|seen-time) :\\d+", "$1").replaceAll("(\\d-\\d+( \\$\\d+ \\S*)?) :\\d+ :", "$1 :");
+        return reply.replaceAll("(idle|seen-time) :\\d+", "$1")
+                .replaceAll("(\\d-\\d+( \\$\\d+ \\S*)?) :\\d+ :", "$1 :");
     }
 
     @Test
@@ -37,7 +38,8 @@ class GroupTransactionTest {
             final boolean isAcknowledged = old.client.replies().endsWith("*2 :1 $3 1-0");
             cluster.cutOff(old);
             old.restart();
-            outcomes.add(isAcknowledged + " " + cluster.leader(cluster.except(old)).ask("XLEN out", "XACK in g 1"));
+            outcomes.add(
+                    isAcknowledged + " " + cluster.leader(cluster.except(old)).ask("XLEN out", "XACK in g 1"));
         }
         assertEquals(Set.of("false :0 :1", "false :1 :0", "true :1 :0"), outcomes);
     }
@@ -45,7 +47,10 @@ class GroupTransactionTest {
     @Test
     void repliesAndResultsAreThoseOfTheSameCommandsOneByOne() {
         final String[] commands = Stream.of(
-                        Stream.of("XGROUP CREATE in g $ MKSTREAM", "XGROUP CREATE in h 0", "XGROUP CREATE b g 0 MKSTREAM"),
+                        Stream.of(
+                                "XGROUP CREATE in g $ MKSTREAM",
+                                "XGROUP CREATE in h 0",
+                                "XGROUP CREATE b g 0 MKSTREAM"),
                         IntStream.rangeClosed(1, 40).mapToObj(i -> "XADD in " + i + " f v"),
                         Stream.of(
                                 "XREADGROUP GROUP g c COUNT 30 STREAMS in >",
@@ -77,7 +82,8 @@ class GroupTransactionTest {
         member.ask("XADD in 1 f v", "XADD in 2 f v", "XGROUP CREATE in g 0", READ, "XADD in 3 f v");
         final String before = member.ask("XINFO STREAM in FULL");
         final Stream<String> tooMuch = IntStream.range(0, 600).mapToObj(i -> "XADD " + "n".repeat(200) + i + " * f v");
-        final String[] commands = Stream.concat(Stream.of("XACK in g 1", READ, "XGROUP DESTROY in g", "DEL in"), tooMuch)
+        final String[] commands = Stream.concat(
+                        Stream.of("XACK in g 1", READ, "XGROUP DESTROY in g", "DEL in"), tooMuch)
                 .toArray(String[]::new);
 
         assertTrue(exec(member.client, commands).startsWith("-EXECABORT "));
@@ -86,10 +92,13 @@ class GroupTransactionTest {
 
     @Test
     void acknowledgmentOfTenThousandIdsIsOneBatch() {
-        member.ask(IntStream.rangeClosed(1, 10_000).mapToObj(i -> "XADD in " + i + " f v").toArray(String[]::new));
+        member.ask(IntStream.rangeClosed(1, 10_000)
+                .mapToObj(i -> "XADD in " + i + " f v")
+                .toArray(String[]::new));
         member.ask("XGROUP CREATE in g 0");
         IntStream.range(0, 10).forEach(unused -> member.ask(READ));
-        final String ids = IntStream.rangeClosed(1, 10_000).mapToObj(i -> " " + i).collect(Collectors.joining());
+        final String ids =
+                IntStream.rangeClosed(1, 10_000).mapToObj(i -> " " + i).collect(Collectors.joining());
         assertEquals("*2 :10000 $3 1-0", exec(member.client, "XACK in g" + ids, "XADD out 1 f v"));
     }
 

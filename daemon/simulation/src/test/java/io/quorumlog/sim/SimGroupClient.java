@@ -93,8 +93,10 @@ final class SimGroupClient {
     }
 
     private void acknowledge(final int since) {
-        final List<String> ids =
-                rule.pending().stream().filter(unused -> random.percent(40)).limit(4).toList();
+        final List<String> ids = rule.pending().stream()
+                .filter(unused -> random.percent(40))
+                .limit(4)
+                .toList();
         if (ids.isEmpty()) {
             return;
         }

@@ -70,7 +70,8 @@ public final class TransactionCommands {
 
     public static Outcome queue(final Command command, final Request request, final CommandContext context) {
         final boolean isAppend = command.payloadArgument() > 0;
-        final String error = isAppend ? BatchAppends.syntax(command, request) : TransactionConditions.syntax(command, request);
+        final String error =
+                isAppend ? BatchAppends.syntax(command, request) : TransactionConditions.syntax(command, request);
         if (error != null) {
             return context.fail(error);
         }
@@ -100,7 +101,8 @@ public final class TransactionCommands {
             return context.fail("EXECABORT " + transaction.failure());
         }
         Outcome refusal = transaction.appends() == 0 ? null : BatchAppends.refusal(context);
-        if (refusal == null && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
+        if (refusal == null
+                && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
             refusal = TransactionConditions.readiness(exec, context);
         }
         if (refusal != null) {

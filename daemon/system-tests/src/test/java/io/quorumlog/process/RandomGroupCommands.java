@@ -12,9 +12,35 @@ final class RandomGroupCommands {
     private static final String MAX = "18446744073709551615";
     private static final String DAY_MS = "86400000";
     private static final String[] ODD_WORDS = {
-        "", "x", "-", "+", "(", "(-", "-1", "0", "(0-0", "1-", "1-2-3", "1.5", ">", "$", "COUNT", "STREAMS", "NOACK",
-        "GROUP", "IDLE", "TIME", "FORCE", "JUSTID", "LASTID", "RETRYCOUNT", "MKSTREAM", "ENTRIESREAD",
-        "18446744073709551616", "(" + MAX + "-" + MAX, "1-*"
+        "",
+        "x",
+        "-",
+        "+",
+        "(",
+        "(-",
+        "-1",
+        "0",
+        "(0-0",
+        "1-",
+        "1-2-3",
+        "1.5",
+        ">",
+        "$",
+        "COUNT",
+        "STREAMS",
+        "NOACK",
+        "GROUP",
+        "IDLE",
+        "TIME",
+        "FORCE",
+        "JUSTID",
+        "LASTID",
+        "RETRYCOUNT",
+        "MKSTREAM",
+        "ENTRIESREAD",
+        "18446744073709551616",
+        "(" + MAX + "-" + MAX,
+        "1-*"
     };
 
     private final SplittableRandom random;
@@ -69,8 +95,8 @@ final class RandomGroupCommands {
         final String group = key() + " " + group();
         final int choice = random.nextInt(200);
         if (choice < 50) {
-            return "XREADGROUP GROUP " + group() + " " + consumer() + count() + maybe(10, " NOACK") + " STREAMS " + key()
-                    + maybe(4, " " + key() + " " + start()) + " " + start();
+            return "XREADGROUP GROUP " + group() + " " + consumer() + count() + maybe(10, " NOACK") + " STREAMS "
+                    + key() + maybe(4, " " + key() + " " + start()) + " " + start();
         } else if (choice < 75) {
             return "XACK " + group + ids();
         } else if (choice < 100) {

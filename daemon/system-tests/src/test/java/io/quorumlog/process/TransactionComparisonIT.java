@@ -98,7 +98,8 @@ final class TransactionComparisonIT {
     }
 
     private Stream<String> comparableCommands() {
-        return Stream.generate(commands::next).filter(NOT_COMPARABLE.asMatchPredicate().negate());
+        return Stream.generate(commands::next)
+                .filter(NOT_COMPARABLE.asMatchPredicate().negate());
     }
 
     private static String comparable(final String reply) {

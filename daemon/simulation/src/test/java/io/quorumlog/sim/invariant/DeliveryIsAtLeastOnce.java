@@ -66,13 +66,19 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
     }
 
     public void onDelivered(final int since, final String consumer, final List<String> ids) {
-        check(since, consumer + " gets " + ids, state -> ids.stream()
-                .allMatch(id -> consumer.equals(state.group().pending().get(id))));
+        check(
+                since,
+                consumer + " gets " + ids,
+                state -> ids.stream()
+                        .allMatch(id -> consumer.equals(state.group().pending().get(id))));
     }
 
     public void onNoNewMessages(final int since) {
-        check(since, "a consumer is told that there is no new message", state -> state.messages().stream()
-                .allMatch(each -> each.compareTo(state.group().lastId()) <= 0));
+        check(
+                since,
+                "a consumer is told that there is no new message",
+                state -> state.messages().stream()
+                        .allMatch(each -> each.compareTo(state.group().lastId()) <= 0));
     }
 
     private void check(final int since, final String what, final Predicate<State> isTrue) {
@@ -108,7 +114,8 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
         }
         if (after.group().number() != before.group().number()) {
             final boolean isCreated = before.group().number() == 0;
-            return after.group().pending().isEmpty() && (isCreated || !streams.names().contains(STREAM))
+            return after.group().pending().isEmpty()
+                            && (isCreated || !streams.names().contains(STREAM))
                     ? null
                     : "a group is lost, or has old rows";
         }

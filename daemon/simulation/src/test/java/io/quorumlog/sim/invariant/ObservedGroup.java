@@ -37,7 +37,8 @@ record ObservedGroup(long number, String lastId, SortedMap<String, String> pendi
                 counts.put(TOTAL, value.getLong(4 * Long.BYTES));
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'n') {
                 final long count = value.getLong(Long.BYTES);
-                final String name = US_ASCII.decode(value.position(2 * Long.BYTES)).toString();
+                final String name =
+                        US_ASCII.decode(value.position(2 * Long.BYTES)).toString();
                 names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
                 counts.put(name, count);
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {

@@ -56,7 +56,10 @@ final class TableIsReplay extends SimulationInvariant {
             switch (operation) {
                 case TableEntry.PUT -> rows.put(key, value);
                 case TableEntry.DELETE -> rows.remove(key);
-                case TableEntry.CLEAR -> rows.keySet().removeIf(each -> Arrays.equals(each, 0, Math.min(each.length, key.length), key, 0, key.length));
+                case TableEntry.CLEAR ->
+                    rows.keySet()
+                            .removeIf(each ->
+                                    Arrays.equals(each, 0, Math.min(each.length, key.length), key, 0, key.length));
                 default ->
                     rows.computeIfPresent(
                             key,
