@@ -199,7 +199,9 @@ public final class BlockedReaders {
         }
         for (int i = 0; i < changed.size(); i++) {
             changed.get(i).hasChanged = false;
-            changed.get(i).queues.forEach((name, queue) -> due.addAll(name.equals(PLAIN) ? queue : Set.of(first(queue))));
+            changed.get(i)
+                    .queues
+                    .forEach((name, queue) -> due.addAll(name.equals(PLAIN) ? queue : Set.of(first(queue))));
         }
         changed.clear();
         while (!timers.isEmpty() && timers.first().deadlineNs <= log.nowNs()) {

@@ -154,7 +154,9 @@ public final class Sessions {
 
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
-        return Math.min(Math.min(deadlineNs, libraries.deadlineNs()), Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
+        return Math.min(
+                Math.min(deadlineNs, libraries.deadlineNs()),
+                Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
     }
 
     /** Sessions that are visited whenever the node makes progress. */

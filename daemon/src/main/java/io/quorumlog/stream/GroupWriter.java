@@ -209,7 +209,11 @@ public final class GroupWriter {
         position.set(0, 0);
         while (consumer.pending > 0 && effects.room() >= FIXED_BYTES + PendingEditor.DELETE_BYTES) {
             final int length = editor.deleteRun(position, consumer.number);
-            Invariant.check(length > 0, "a consumer lacks pending messages (consumer, count)", consumer.number, consumer.pending);
+            Invariant.check(
+                    length > 0,
+                    "a consumer lacks pending messages (consumer, count)",
+                    consumer.number,
+                    consumer.pending);
             consumer.pending -= length;
             group.pending -= length;
         }

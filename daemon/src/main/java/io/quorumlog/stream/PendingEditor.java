@@ -184,7 +184,8 @@ final class PendingEditor {
         int next = first;
         do {
             position = Varints.put(key.buffer, position, held[next + MS] - ms);
-            position = Varints.put(key.buffer, position, held[next + SEQUENCE] - (held[next + MS] == ms ? sequence : 0));
+            position =
+                    Varints.put(key.buffer, position, held[next + SEQUENCE] - (held[next + MS] == ms ? sequence : 0));
             ms = held[next + MS];
             sequence = held[next + SEQUENCE];
             next = skipRemoved(next + FIELDS);

@@ -1,12 +1,12 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -98,7 +98,11 @@ public final class StreamWriter {
     }
 
     public int deleteBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH + stream.keyLength + StreamIndex.dropBytes(stream) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES;
+        return TableEntry.EFFECT_HEADER_LENGTH
+                + stream.keyLength
+                + StreamIndex.dropBytes(stream)
+                + IdmpRows.DELETE_BYTES
+                + GroupWriter.DELETE_GROUPS_BYTES;
     }
 
     /** Appends {@link #message()} with an ID above the last one, and returns its log index. May create the stream. */
@@ -172,7 +176,8 @@ public final class StreamWriter {
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserve(2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
+        if (!reserve(
+                2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
         watches.beforeDeleteAll();

@@ -128,7 +128,8 @@ public final class Draft {
         final RowMap rows = table.rows();
         boolean has = canUndo && (rows.find(prefix, 0, length, row) || rows.findAfter(prefix, 0, length, row));
         for (; has && canUndo; has = rows.next(row)) {
-            final byte[] key = copy(row.buffer(), row.keyOffset(), row.keyLength()).byteArray();
+            final byte[] key =
+                    copy(row.buffer(), row.keyOffset(), row.keyLength()).byteArray();
             if (!startsWith(key, prefix)) {
                 break;
             }
@@ -136,7 +137,8 @@ public final class Draft {
             canUndo = ++clearedRows <= MAX_CLEARED_ROWS;
         }
         // The size of the dropped changes still counts, which bounds a draft's work.
-        final Iterator<byte[]> changed = after.tailMap(prefix.byteArray()).keySet().iterator();
+        final Iterator<byte[]> changed =
+                after.tailMap(prefix.byteArray()).keySet().iterator();
         while (changed.hasNext() && startsWith(changed.next(), prefix)) {
             changed.remove();
         }

@@ -276,7 +276,8 @@ public final class RowMap {
     /** Whether a row's key starts with {@link #key}. */
     private boolean hasPrefix(final Row row) {
         int same = 0;
-        while (same < Math.min(keyLength, row.keyLength()) && row.buffer().getByte(row.keyOffset() + same) == key.getByte(same)) {
+        while (same < Math.min(keyLength, row.keyLength())
+                && row.buffer().getByte(row.keyOffset() + same) == key.getByte(same)) {
             same++;
         }
         return same == keyLength;

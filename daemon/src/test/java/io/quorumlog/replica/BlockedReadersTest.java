@@ -111,8 +111,7 @@ class BlockedReadersTest {
     void timeoutGivesNullAndSetsTheLoopsDeadline() {
         final ReplicaClient reader = block("XREADGROUP GROUP g a BLOCK 10 STREAMS s >", "PING");
         assertEquals(
-                9_000_000,
-                member.replica.sessions().deadlineNs() - (member.wallMs() - 1_700_000_000_000L) * 1_000_000);
+                9_000_000, member.replica.sessions().deadlineNs() - (member.wallMs() - 1_700_000_000_000L) * 1_000_000);
         reader.await();
         assertEquals("*-1 +PONG", reader.replies());
     }

@@ -50,8 +50,7 @@ class GroupCommandsTest {
     @Test
     void messagesAreSharedAndStayPendingUntilAcknowledged() {
         member.ask(adds("s", 1, 3));
-        assertEquals(
-                "*1 *2 $1 s *1 *2 $3 1-0 *2 $1 f $1 v", member.ask("XREADGROUP GROUP g b COUNT 1 STREAMS s >"));
+        assertEquals("*1 *2 $1 s *1 *2 $3 1-0 *2 $1 f $1 v", member.ask("XREADGROUP GROUP g b COUNT 1 STREAMS s >"));
         assertEquals(List.of(2, 3), ids(member.ask(READ)));
         assertEquals("*-1 :1 :0 :1", member.ask(READ, "XACK s g 2 9", "XACK s g 2", "XDEL s 3"));
         member.restart();
@@ -264,7 +263,8 @@ class GroupCommandsTest {
         assertEquals(List.of(7), ids(member.ask("XCLAIM s g a 0 7")));
         assertEquals(2, member.number("XACK s g 1 2"));
         assertEquals(List.of(100_001, 100_002), ids(member.ask(READ)));
-        assertEquals(8, ids(member.ask("XREADGROUP GROUP g a NOACK STREAMS s >")).size());
+        assertEquals(
+                8, ids(member.ask("XREADGROUP GROUP g a NOACK STREAMS s >")).size());
     }
 
     @Test
@@ -275,8 +275,8 @@ class GroupCommandsTest {
         for (int i = 0; tableBytes() < 7168; i++) {
             assertEquals(1, member.number("XGROUP CREATECONSUMER s g c" + i));
         }
-        for (final String creation : List.of(
-                "XGROUP CREATECONSUMER s g new", "XGROUP CREATE s h 0", "XREADGROUP GROUP g new STREAMS s >")) {
+        for (final String creation :
+                List.of("XGROUP CREATECONSUMER s g new", "XGROUP CREATE s h 0", "XREADGROUP GROUP g new STREAMS s >")) {
             member.assertError("OOM streams and groups have filled table-bytes=8192", creation);
         }
         int delivered = 0;

@@ -81,7 +81,9 @@ class IdempotentIdsTest {
     @Test
     void idsExpireOneByOneAlsoAfterARestart() {
         member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 10 IDMP-MAXSIZE 1000");
-        member.ask(IntStream.range(0, 500).mapToObj(i -> "XADD a IDMP p " + i + " * f v").toArray(String[]::new));
+        member.ask(IntStream.range(0, 500)
+                .mapToObj(i -> "XADD a IDMP p " + i + " * f v")
+                .toArray(String[]::new));
         final String old = add("p 0");
         member.idle(8);
         assertEquals(old, add("p 0"));
@@ -111,8 +113,9 @@ class IdempotentIdsTest {
     void idsLeaveTheEndOfTheTableToPlainMessages() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(8000));
         final String id = add("p 1");
-        final String replies = member.ask(
-                IntStream.range(0, 100).mapToObj(i -> "XADD a IDMP q" + i + " 1 * f v").toArray(String[]::new));
+        final String replies = member.ask(IntStream.range(0, 100)
+                .mapToObj(i -> "XADD a IDMP q" + i + " 1 * f v")
+                .toArray(String[]::new));
         assertTrue(replies.contains("-OOM table-bytes=8000 has no room for idempotent IDs"), replies);
         assertEquals(id, add("p 1"));
         assertTrue(member.ask("XADD a * f v").startsWith("$"));

@@ -57,7 +57,15 @@ class StreamTransactionTest {
         assertEquals(
                 "*8 :0 $3 1-0 -ERR The ID specified in XADD is equal or smaller than the target stream top item"
                         + " -ERR syntax error *1 " + message(1) + " :1 $3 1-0 +PONG",
-                exec("XLEN a", "XADD a 1 f v", "XADD a 1 f v", "XTRIM a x y", "XRANGE a - +", "DEL a", "XADD a 1 f w", "PING"));
+                exec(
+                        "XLEN a",
+                        "XADD a 1 f v",
+                        "XADD a 1 f v",
+                        "XTRIM a x y",
+                        "XRANGE a - +",
+                        "DEL a",
+                        "XADD a 1 f w",
+                        "PING"));
         assertEquals(1, member.count(RecordKind.TABLE));
         member.restart();
         assertEquals("*1 *2 $3 1-0 *2 $1 f $1 w", member.ask("XRANGE a - +"));
@@ -77,7 +85,8 @@ class StreamTransactionTest {
                 303,
                 i -> i <= 300
                         ? "XADD a " + i + " f v"
-                        : List.of("XDEL a 7 100", "XTRIM a MINID 99", "XRANGE a - 101").get(i - 301));
+                        : List.of("XDEL a 7 100", "XTRIM a MINID 99", "XRANGE a - 101")
+                                .get(i - 301));
         final String range = "*2 " + message(99) + " " + message(101);
         assertTrue(exec(commands).endsWith(" :2 :97 " + range));
         member.restart();
@@ -249,8 +258,9 @@ class StreamTransactionTest {
         member.assertError("ERR a connection can watch at most 1024 keys", "WATCH a");
         assertEquals("*-1", exec("APPEND x"));
 
-        final List<ReplicaClient> others =
-                Collections.nCopies(12, 0).stream().map(unused -> member.connect()).toList();
+        final List<ReplicaClient> others = Collections.nCopies(12, 0).stream()
+                .map(unused -> member.connect())
+                .toList();
         others.forEach(other -> assertEquals("+OK", other.ask(watchAll)));
         member.assertError("OOM", watchAll);
         others.get(0).session.close();

@@ -56,7 +56,14 @@ class TransactionFailoverTest {
         for (int steps = 0; steps <= STEPS; steps++) {
             begin();
             final String reply = failAfter(
-                            steps, crashes, "MULTI", "XDEL in 1", "XADD out 1 f v", "XRANGE out - +", "XDEL in 7", "EXEC")
+                            steps,
+                            crashes,
+                            "MULTI",
+                            "XDEL in 1",
+                            "XADD out 1 f v",
+                            "XRANGE out - +",
+                            "XDEL in 7",
+                            "EXEC")
                     .replaceFirst("^\\+OK( \\+QUEUED)+ ?", "");
             final String state = leader.ask("XLEN in", "XLEN out");
             cluster.members.forEach(each -> assertEquals(state, each.ask("XLEN in", "XLEN out")));

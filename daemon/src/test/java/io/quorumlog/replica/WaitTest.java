@@ -51,7 +51,8 @@ class WaitTest {
     void transactionDoesNotWaitAndHasNoCopiesOfItsOwnWrites() {
         assertEquals(":2", leader.ask("XADD a 1 f v", "WAIT 2 0").replaceAll(".* ", ""));
         assertEquals(
-                "*4 :2 $3 2-0 :0 *2 :0 :0", exec(leader.client, "WAIT 3 0", "XADD a 2 f v", "WAIT 1 0", "WAITAOF 1 1 0"));
+                "*4 :2 $3 2-0 :0 *2 :0 :0",
+                exec(leader.client, "WAIT 3 0", "XADD a 2 f v", "WAIT 1 0", "WAITAOF 1 1 0"));
     }
 
     @Test

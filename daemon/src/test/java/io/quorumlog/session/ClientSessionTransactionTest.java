@@ -101,7 +101,7 @@ class ClientSessionTransactionTest {
         assertEquals(
                 "-ERR EXEC without MULTI\r\n-ERR DISCARD without MULTI\r\n"
                         + "-ERR the cluster is at feature level 2, but WATCH needs level 5: member 2 is not connected;"
- + " LEVEL 5 raises the level without that member\r\n+OK\r\n"
+                        + " LEVEL 5 raises the level without that member\r\n+OK\r\n"
                         + "-ERR wrong number of arguments for 'multi'\r\n+PONG\r\n",
                 client.replies());
     }

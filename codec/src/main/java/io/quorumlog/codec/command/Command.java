@@ -119,7 +119,9 @@ public enum Command {
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
             .help("key group id ...", "acknowledges messages, so that they are no longer pending")),
-    XPENDING(arguments(2, ANY).flags(AS_IN_REDIS).help("key group [start end n]", "counts or lists a group's pending messages")),
+    XPENDING(arguments(2, ANY)
+            .flags(AS_IN_REDIS)
+            .help("key group [start end n]", "counts or lists a group's pending messages")),
     XCLAIM(arguments(5, ANY)
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
@@ -128,7 +130,9 @@ public enum Command {
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
             .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
-    XINFO(arguments(1, ANY).flags(AS_IN_REDIS).help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
+    XINFO(arguments(1, ANY)
+            .flags(AS_IN_REDIS)
+            .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
     DEL(arguments(1, ANY)
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)

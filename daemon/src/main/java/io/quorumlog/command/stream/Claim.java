@@ -74,7 +74,9 @@ final class Claim {
             writer.moveTo(lastId, groups.row().entriesRead());
         }
         final StreamTree tree = streams.tree();
-        for (; examined < candidates.size() && claimed.size() + (countsDropped ? dropped.size() : 0) < most; examined++) {
+        for (;
+                examined < candidates.size() && claimed.size() + (countsDropped ? dropped.size() : 0) < most;
+                examined++) {
             final StreamId id = candidates.get(examined);
             final Action action = decide(id, tree);
             if (action != Action.NONE && !reserve()) {
@@ -141,7 +143,9 @@ final class Claim {
     /** Adds the array of the claimed messages, or of their IDs. */
     ReplyPlan addClaimed(final ReplyPlan plan) {
         claimed.truncate(claimed.size());
-        return isJustId ? addIds(plan, claimed) : MessageList.addTo(plan, streams.tree().snapshot(), claimed);
+        return isJustId
+                ? addIds(plan, claimed)
+                : MessageList.addTo(plan, streams.tree().snapshot(), claimed);
     }
 
     ReplyPlan addIds(final ReplyPlan plan, final IdList ids) {

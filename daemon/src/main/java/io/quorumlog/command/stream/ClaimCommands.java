@@ -31,9 +31,8 @@ public final class ClaimCommands {
         final String error = GroupChecks.select(request, 1, streams)
                 ? parse(request, claim, streams.groups().nowMs())
                 : GroupChecks.noStreamOrGroup(request);
-        refusal = error != null
-                ? WriteReply.refuse(error, context)
-                : claim.run(request, GroupChecks.MAX_MESSAGES, false);
+        refusal =
+                error != null ? WriteReply.refuse(error, context) : claim.run(request, GroupChecks.MAX_MESSAGES, false);
         return refusal != null ? refusal : claim.send(claim.addClaimed(new ReplyPlan()));
     }
 
@@ -111,7 +110,11 @@ public final class ClaimCommands {
     }
 
     private static Outcome claimFrom(
-            final StreamId start, final int most, final Claim claim, final Request request, final CommandContext context) {
+            final StreamId start,
+            final int most,
+            final Claim claim,
+            final Request request,
+            final CommandContext context) {
         final PendingCursor pending = context.log().streams().groups().pending();
         boolean has = pending.seek(start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int idle = 0; has && idle < most && claim.candidates.size() < EXAMINED_PER_COUNT * most; ) {
@@ -124,9 +127,10 @@ public final class ClaimCommands {
         if (refusal != null) {
             return refusal;
         }
-        final String cursor =
-                (claim.examined < claim.candidates.size() ? claim.candidates.get(claim.examined) : afterCandidates)
-                        .toString();
+        final String cursor = (claim.examined < claim.candidates.size()
+                        ? claim.candidates.get(claim.examined)
+                        : afterCandidates)
+                .toString();
         final ReplyPlan plan = new ReplyPlan().add(replies -> {
             replies.arrayHeader(3);
             replies.bulk(cursor);

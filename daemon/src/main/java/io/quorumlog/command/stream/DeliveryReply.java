@@ -38,7 +38,10 @@ final class DeliveryReply implements ActiveCommand, Completion {
     private long pollNs = NEVER;
 
     private DeliveryReply(
-            final ReplyPlan plan, final boolean isChange, final boolean closesOnFailover, final CommandContext context) {
+            final ReplyPlan plan,
+            final boolean isChange,
+            final boolean closesOnFailover,
+            final CommandContext context) {
         this.context = context;
         this.plan = plan;
         this.isChange = isChange;
@@ -62,7 +65,10 @@ final class DeliveryReply implements ActiveCommand, Completion {
      * @param closesOnFailover whether losing leadership closes the connection instead of causing an error
      */
     static Outcome send(
-            final ReplyPlan plan, final boolean isChange, final boolean closesOnFailover, final CommandContext context) {
+            final ReplyPlan plan,
+            final boolean isChange,
+            final boolean closesOnFailover,
+            final CommandContext context) {
         final DeliveryReply reply = new DeliveryReply(plan, isChange, closesOnFailover, context);
         final ReplicatedLog log = context.log();
         context.pending().add(reply, isChange ? log.lastIndex() : log.requestRead(), log.term());

@@ -15,7 +15,8 @@ final class EncodedReply implements ReplyOutput {
     /** Leaves room for the rest of the plan. */
     private static final int MAX_BYTES = ReadMemory.SHARED_BYTES - 16 * 1024;
 
-    static final String TOO_LARGE = "ERR the reply would exceed 4 MiB; ask for fewer entries, or delete unused groups and consumers";
+    static final String TOO_LARGE =
+            "ERR the reply would exceed 4 MiB; ask for fewer entries, or delete unused groups and consumers";
 
     final Replies replies;
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** XGROUP. An instance holds one request's arguments. The checks are in the order of Redis, so the same error wins. */
 public final class GroupCommand {
-    private static final String HELP =
-            """
+    private static final String HELP = """
             XGROUP CREATE key group id|$ [MKSTREAM] [ENTRIESREAD n]
                 Creates a group that gets the messages after an ID. MKSTREAM also creates the stream.
             XGROUP SETID key group id|$ [ENTRIESREAD n]
@@ -27,8 +26,9 @@ public final class GroupCommand {
                 Deletes a consumer. Its pending messages are not delivered again.
             """;
 
-    private static final String NO_STREAM = "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
-            + " may want to use the MKSTREAM option to create an empty stream automatically.";
+    private static final String NO_STREAM =
+            "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
+                    + " may want to use the MKSTREAM option to create an empty stream automatically.";
 
     private static final List<Keyword> SUBCOMMANDS =
             List.of(Keyword.CREATE, Keyword.SETID, Keyword.DESTROY, Keyword.CREATECONSUMER, Keyword.DELCONSUMER);

@@ -22,9 +22,10 @@ final class GroupPoll {
     /** A consumer that gets no messages is recorded as seen only this often, so that polls do not fill the log. */
     private static final long SEEN_INTERVAL_MS = 10_000;
 
-    private static final String MEANINGLESS_ID = "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
-            + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
-            + " just return an empty result set.";
+    private static final String MEANINGLESS_ID =
+            "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
+                    + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
+                    + " just return an empty result set.";
 
     enum Result {
         /** The plan has a stream or an error. */
@@ -41,7 +42,11 @@ final class GroupPoll {
      * @param after null for new messages; otherwise the consumer's pending messages after this ID are wanted
      * @param error of the ID, which Redis reports only if the group exists
      */
-    private record Source(UnsafeBuffer name, @Nullable StreamId after, @Nullable String error, Prefetch prefetch) {}
+    private record Source(
+            UnsafeBuffer name,
+            @Nullable StreamId after,
+            @Nullable String error,
+            Prefetch prefetch) {}
 
     final ReadArguments arguments = new ReadArguments();
 
@@ -164,7 +169,9 @@ final class GroupPoll {
             if (source.after() != null || hasNew()) {
                 answering++;
                 histories += source.after() == null ? 0 : 1;
-                planBytes += 4 * ReplyPlan.STEP_BYTES + source.name().capacity() + streams.tree().snapshot().length;
+                planBytes += 4 * ReplyPlan.STEP_BYTES
+                        + source.name().capacity()
+                        + streams.tree().snapshot().length;
             }
         }
         share = GroupChecks.MAX_MESSAGES / Math.max(1, answering);
@@ -220,7 +227,8 @@ final class GroupPoll {
     private boolean deliverNew(final Source source, final ReplyPlan parts) {
         final boolean isSeenDue = select(source);
         final StreamTree tree = streams.tree();
-        final long room = arguments.isNoAck ? share : Groups.MAX_PENDING - groups.row().pending();
+        final long room =
+                arguments.isNoAck ? share : Groups.MAX_PENDING - groups.row().pending();
         final int most = (int) Math.min(Math.min(share, room), groups.row().lag(tree));
         if (most == 0 && !isSeenDue) {
             return true;

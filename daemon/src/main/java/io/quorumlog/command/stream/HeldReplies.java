@@ -42,7 +42,8 @@ public final class HeldReplies implements ReplyOutput {
         if (start < 0 || start == textLength || text.getByte(start) != '-') {
             return null;
         }
-        final String error = text.getStringWithoutLengthUtf8(start + 1, textLength - start - 1).strip();
+        final String error = text.getStringWithoutLengthUtf8(start + 1, textLength - start - 1)
+                .strip();
         return error.startsWith("OOM ") || error.startsWith("TOOBIG ") ? error : null;
     }
 

@@ -15,8 +15,7 @@ public final class InfoCommand {
     private static final int COMMON_FIELDS = 7;
     private static final long DEFAULT_COUNT = 10;
 
-    private static final String HELP =
-            """
+    private static final String HELP = """
             XINFO STREAM key [FULL [COUNT n]]
                 Describes a stream. FULL adds its messages, groups and consumers, with n entries per list (0: all).
             XINFO GROUPS key

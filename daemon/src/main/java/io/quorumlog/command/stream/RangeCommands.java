@@ -53,8 +53,7 @@ public final class RangeCommands {
     }
 
     /** Parses {@code -}, {@code +} or {@code [(]ms[-sequence]} into an inclusive bound. Returns the error, or null. */
-    static @Nullable String bound(
-            final Request request, final int at, final boolean isStart, final StreamId id) {
+    static @Nullable String bound(final Request request, final int at, final boolean isStart, final StreamId id) {
         if (Arguments.is(request, at, '-') || Arguments.is(request, at, '+')) {
             id.set(Arguments.is(request, at, '-') ? MessageRange.LOWEST : MessageRange.HIGHEST);
             return null;

@@ -82,8 +82,7 @@ final class ReplyPlan {
             if (step.write(context)) {
                 steps.removeFirst();
             }
-            if (step.readsLog()
-                    && !context.log().streams().reader().maySeek()) {
+            if (step.readsLog() && !context.log().streams().reader().maySeek()) {
                 break;
             }
         }

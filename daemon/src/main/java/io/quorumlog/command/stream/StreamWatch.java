@@ -129,7 +129,12 @@ public final class StreamWatch {
         }
         final StreamId from = source.after().copy();
         from.increment();
-        return new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, arguments.count > 0 ? arguments.count : Long.MAX_VALUE, false);
+        return new MessageRange(
+                tree.snapshot(),
+                from,
+                MessageRange.HIGHEST,
+                arguments.count > 0 ? arguments.count : Long.MAX_VALUE,
+                false);
     }
 
     /** Whether a new plan would differ from the last one. The table must be ready. Does not allocate. */

@@ -64,13 +64,17 @@ public final class WaitCommand implements ActiveCommand {
     }
 
     private static @Nullable String error(final Request request) {
-        return Arguments.integer(request, 1) == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : timeoutError(Arguments.integer(request, 2));
+        return Arguments.integer(request, 1) == Arguments.NOT_AN_INTEGER
+                ? Arguments.INVALID_INTEGER
+                : timeoutError(Arguments.integer(request, 2));
     }
 
     private static @Nullable String flushError(final Request request, final ReplicatedLog log) {
         final long own = Arguments.integer(request, 1);
         if (own < 0 || own > 1) {
-            return own == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : "ERR value is out of range, value must between 0 and 1";
+            return own == Arguments.NOT_AN_INTEGER
+                    ? Arguments.INVALID_INTEGER
+                    : "ERR value is out of range, value must between 0 and 1";
         }
         if (Arguments.integer(request, 2) < 0) {
             return "ERR value is out of range, must be positive";

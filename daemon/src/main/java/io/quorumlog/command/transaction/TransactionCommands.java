@@ -100,7 +100,8 @@ public final class TransactionCommands {
             return context.fail("EXECABORT " + transaction.failure());
         }
         Outcome refusal = transaction.appends() == 0 ? null : BatchAppends.refusal(context);
-        if (refusal == null && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
+        if (refusal == null
+                && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
             refusal = TransactionConditions.readiness(exec, context);
         }
         if (refusal != null) {
