@@ -144,6 +144,8 @@ public final class BlockedReaders {
     }
 
     /**
+     * Creates a reader that is not parked yet.
+     *
      * @param names valid names of streams, each the whole of its array
      * @param group null for a plain reader
      * @param wake runs before the iteration's entries are sent, so it may append
