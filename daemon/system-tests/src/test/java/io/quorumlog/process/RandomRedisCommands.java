@@ -38,7 +38,7 @@ final class RandomRedisCommands {
             String.join(
                     "|",
                     // It would wait too long.
-                    "XREAD.* BLOCK (0|[1-9]\\d{1,17})( .*)?",
+                    "XREAD.* BLOCK (0|[1-9]\\d{1,18})( .*)?",
                     // Redis 7.0 does not know +, and only the simplest form is translated for it.
                     "XREAD(?! STREAMS [^ ]* \\+\\z).* \\+( .*)?",
                     // The documented differences: LIMIT is ignored, and a cursor consists of digits.

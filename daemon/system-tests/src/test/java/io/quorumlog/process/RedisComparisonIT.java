@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RedisComparisonIT {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int ROUNDS = Integer.getInteger("rounds", 4);
-    private static final int COMMANDS_PER_ROUND = 2_000;
+    private static final int COMMANDS_PER_ROUND = Integer.getInteger("commands", 2_000);
     private static final int MAX_PIPELINE = 40;
     private static final int MAX_UNPLANNED_ELECTIONS = 3;
     private static final int MEMBERS = 3;
