@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.TraceOutput;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -8,6 +9,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * One run: a cluster, its clients and its faults, from one seed.
@@ -30,6 +32,7 @@ final class Simulation {
     private static final int SUCCESSION_TIMEOUTS = 4;
     private static final int SUCCESSION_ROUND_TRIPS = 6;
     private static final long LOOK_NS = 5_000_000;
+    private static final long TWO_PASSES_NS = 2_500_000_000L;
     /** Of an election timeout: so long an answer may take where a blank member has to ask others before it votes. */
     private static final double BLANK_SHARE = 0.45;
     /** Of an election timeout: so long an answer may take for members to elect. */
@@ -64,6 +67,8 @@ final class Simulation {
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
 
+    private final SimRandom laterClients;
+    private int lastClientId;
     private boolean healed;
     private long step;
     private long lastStep = Long.MAX_VALUE;
@@ -112,6 +117,8 @@ final class Simulation {
         while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
+        lastClientId = id;
+        laterClients = random.split();
         membershipLiveness = new MembershipLiveness(this, operators);
     }
 
@@ -159,6 +166,9 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
+            if (WriterPlan.hasStreams(seed) && leader().log().level() >= Level.STREAMS) {
+                checkStreams();
+            }
             if (members().size() > 2) {
                 comeToBeSucceeded();
             }
@@ -187,6 +197,10 @@ final class Simulation {
         while (queue.nowNs() < timeNs) {
             runNext();
         }
+    }
+
+    void pass(final long lengthNs) {
+        runUntil(queue.nowNs() + lengthNs);
     }
 
     private void runNext() {
@@ -271,7 +285,7 @@ final class Simulation {
     }
 
     /** Everything is mended: within bounded time one leader, equal logs, an append answered, no request without an answer. */
-    private void comeToRest() {
+    void comeToRest() {
         final long healedNs = queue.nowNs();
         final SimClient last = clients[0];
         boolean appended = false;
@@ -284,6 +298,25 @@ final class Simulation {
             lookAgain(healedNs, unrest == null ? last.waitsFor() : unrest);
             unrest = unrest();
         }
+    }
+
+    /** With fixed members, either a deposed leader returns, or a member loses its disk and loads a trimmed log. */
+    private void checkStreams() {
+        if (invariants.streams().expired() > 0) {
+            reached(Outcome.STREAM_EXPIRED);
+        }
+        if (seed % 2 == 0) {
+            new StreamComeback(this).run();
+        }
+        final boolean wipes = seed % 4 == 1;
+        new StreamLiveness(this).check(wipes);
+        if (wipes) {
+            final SimNode follower = node(leader().id() % plan.nodes + 1);
+            follower.wipe();
+            follower.start();
+            comeToBeWhole();
+        }
+        comeToRest();
     }
 
     /**
@@ -335,6 +368,14 @@ final class Simulation {
 
     private boolean isOverdue(final long sinceNs) {
         return queue.nowNs() > sinceNs + LIVENESS_TIMEOUTS * (plan.longestTimeoutNs() + plan.ways.longestRoundTripNs());
+    }
+
+    /** Runs until something holds that may take two of the leader's passes over its streams. */
+    void await(final String otherwise, final BooleanSupplier condition) {
+        final long sinceNs = queue.nowNs() + TWO_PASSES_NS;
+        while (!condition.getAsBoolean()) {
+            lookAgain(sinceNs, otherwise);
+        }
     }
 
     private void lookAgain(final long sinceNs, final String why) {
@@ -483,6 +524,13 @@ final class Simulation {
 
     SimNode node(final int id) {
         return nodes[id - 1];
+    }
+
+    /** A new client that sends only what it is told to. */
+    SimStreamClient streamClientAt(final SimNode node) {
+        final SimStreamClient client = new SimStreamClient(this, ++lastClientId, false, laterClients.split());
+        client.connectTo(node);
+        return client;
     }
 
     SimOperator anyOperator(final SimRandom random) {
