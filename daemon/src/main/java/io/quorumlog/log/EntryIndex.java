@@ -5,8 +5,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.DamagedLogException;
-import io.quorumlog.log.format.FileIndexRecord;
 import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.SlotSearch;
 import io.quorumlog.log.format.SparseIndex;
 import io.quorumlog.raft.TermIndex;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ public final class EntryIndex {
     private long generation;
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    private final FileIndexRecord fileIndex = new FileIndexRecord();
+    private final SlotSearch closedSlots = new SlotSearch();
 
     /** @param terms the terms of the live entries, maintained by the caller */
     EntryIndex(final TermIndex terms) {
@@ -185,16 +185,11 @@ public final class EntryIndex {
                 offset = slots.offset(slot);
             }
         } else {
-            stream.wrap(indexPositions[file - oldestFile], view);
-            fileIndex.wrap(view);
-            if (!fileIndex.isWellFormed()) {
+            if (!closedSlots.find(stream, indexPositions[file - oldestFile], index)) {
                 throw damaged(stream, indexPositions[file - oldestFile], index, "the file index is malformed");
             }
-            final int slot = fileIndex.floorSlot(index);
-            if (slot >= 0) {
-                slotIndex = fileIndex.slotIndex(slot);
-                offset = fileIndex.slotOffset(slot);
-            }
+            slotIndex = closedSlots.slotIndex();
+            offset = closedSlots.slotOffset();
         }
         if (slotIndex == 0) {
             throw damaged(stream, RecordStream.position(file, 0), index, "it is not in the file index");

@@ -147,6 +147,11 @@ public final class LogReader {
         return record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN);
     }
 
+    /** See {@link RecordStream#diskReads}. */
+    public long diskReads() {
+        return stream.diskReads();
+    }
+
     /** Number of bytes copied by the last call to {@link #copyEntries}. */
     public int copiedBytes() {
         return copiedBytes;
@@ -253,11 +258,12 @@ public final class LogReader {
         return view;
     }
 
-    /** Moves the cursor to an entry. It walks to one that is a few entries ahead, which is cheaper than a search. */
+    /** Moves the cursor to an entry. It walks to one that is a few small entries ahead, which is cheaper than a search. */
     public void moveTo(final EntryCursor cursor, final long index) {
         if (index - cursor.index() <= MAX_WALKED_ENTRIES
                 && cursor.position(entries.generation()) != RecordStream.NONE) {
-            while (cursor.index() < index) {
+            final long limit = cursor.position(entries.generation()) + EntryIndex.SLOT_SPACING_BYTES;
+            while (cursor.index() < index && cursor.position(entries.generation()) < limit) {
                 cursor.advance(entries.generation(), locate(cursor));
             }
         }

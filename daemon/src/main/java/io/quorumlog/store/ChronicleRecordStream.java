@@ -229,6 +229,25 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         }
     }
 
+    @Override
+    public void wrapPart(final long position, final int offset, final int length, final UnsafeBuffer view) {
+        if (isInWriteBuffer(position)) {
+            RecordStream.super.wrapPart(position, offset, length, view);
+        } else {
+            closedFiles.wrapPart(RecordStream.file(position), RecordStream.offset(position), offset, length, view);
+        }
+    }
+
+    @Override
+    public long diskReads() {
+        return closedFiles.reads();
+    }
+
+    /** Bytes read from the files, for tests. */
+    long bytesRead() {
+        return closedFiles.bytesRead();
+    }
+
     private boolean isInWriteBuffer(final long position) {
         return RecordStream.file(position) == currentFile && writeBuffer.has(RecordStream.offset(position));
     }

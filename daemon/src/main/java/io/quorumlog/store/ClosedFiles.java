@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,25 +23,36 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>A buffer starts at the offset that its first reader requested, so a sequential reader fills one buffer after
  * another. The least recently used buffer is refilled next. Oversized records use a separate buffer, which grows to the
- * largest record seen. {@link ReadAhead} prefetches for sequential readers. Not thread-safe.
+ * largest record seen. Parts of file indexes have small buffers of their own. {@link ReadAhead} decides how much is read,
+ * and prefetches for sequential readers. Not thread-safe.
  */
 final class ClosedFiles implements AutoCloseable {
     private static final int MAX_OPEN_FILES = 8;
     private static final int MAX_BUFFERS = 16;
     static final int BUFFER_BYTES = 64 * 1024;
+    private static final int MAX_PARTS = 64;
+    private static final int PAGE_BYTES = 4 * 1024;
     private static final int NO_FILE = -1;
 
     private final Path directory;
     private final LruList<OpenFile> openFiles = new LruList<>(new OpenFile[MAX_OPEN_FILES]);
     private final LruList<Window> windows;
-    private final Window largeWindow = new Window();
+    private final LruList<Window> parts;
+    private final Window largeWindow = new Window(BUFFER_BYTES);
     private final ReadAhead readAhead = new ReadAhead();
+    private long reads;
+    private long bytesRead;
 
     ClosedFiles(final Path directory) {
         this.directory = directory;
-        final Window[] empty = new Window[MAX_BUFFERS];
-        Arrays.setAll(empty, i -> new Window());
-        windows = new LruList<>(empty);
+        windows = newWindows(MAX_BUFFERS, BUFFER_BYTES);
+        parts = newWindows(MAX_PARTS, PAGE_BYTES);
+    }
+
+    private static LruList<Window> newWindows(final int count, final int bytes) {
+        final Window[] empty = new Window[count];
+        Arrays.setAll(empty, i -> new Window(bytes));
+        return new LruList<>(empty);
     }
 
     /** See {@link io.quorumlog.log.format.RecordStream#wrap}. */
@@ -56,6 +68,39 @@ final class ClosedFiles implements AutoCloseable {
         final Window head = windowOn(file, offset, LogRecord.HEADER_LENGTH);
         checkedLength(head, file, offset);
         head.wrap(offset, LogRecord.HEADER_LENGTH, view);
+    }
+
+    /** See {@link io.quorumlog.log.format.RecordStream#wrapPart}. */
+    void wrapPart(final int file, final long offset, final int from, final int length, final UnsafeBuffer view) {
+        if (from == 0) {
+            final int header = StoreFormat.DOCUMENT_HEADER_LENGTH;
+            checkedLength(pagesOn(file, offset, -header, header + LogRecord.HEADER_LENGTH), file, offset);
+        }
+        pagesOn(file, offset, from, length).wrap(offset + from, length, view);
+    }
+
+    /** Returns a window with the one or two disk pages that hold a part of a record. */
+    private Window pagesOn(final int file, final long offset, final int from, final int length) {
+        final long start = offset + from;
+        Window window = find(parts, file, start, length);
+        if (window == null) {
+            final long first = start & -PAGE_BYTES;
+            final int wanted = BitUtil.align((int) (start - first) + length, PAGE_BYTES);
+            window = read(parts.useOldest(), open(file), first, wanted);
+            if (!window.has(file, start, length)) {
+                throw noRecord(FileCycle.fileName(file), offset);
+            }
+        }
+        return window;
+    }
+
+    /** Number of reads from the files so far. */
+    long reads() {
+        return reads;
+    }
+
+    long bytesRead() {
+        return bytesRead;
     }
 
     /** Whether a record's document starts at the offset. If not, the written part of the file ends there. */
@@ -81,6 +126,9 @@ final class ClosedFiles implements AutoCloseable {
         for (int i = 0; i < windows.size(); i++) {
             windows.get(i).forget(file);
         }
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).forget(file);
+        }
     }
 
     /** Closes the files before {@code file} and invalidates their buffers. An open file's space cannot be freed. */
@@ -94,6 +142,9 @@ final class ClosedFiles implements AutoCloseable {
         largeWindow.forgetBefore(file);
         for (int i = 0; i < windows.size(); i++) {
             windows.get(i).forgetBefore(file);
+        }
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).forgetBefore(file);
         }
     }
 
@@ -129,25 +180,36 @@ final class ClosedFiles implements AutoCloseable {
     }
 
     private Window find(final int file, final long start, final int length) {
-        if (largeWindow.has(file, start, length)) {
-            return largeWindow;
-        }
-        for (int i = 0; i < windows.size(); i++) {
-            if (windows.get(i).has(file, start, length)) {
-                return windows.use(i);
+        return largeWindow.has(file, start, length) ? largeWindow : find(windows, file, start, length);
+    }
+
+    private static Window find(final LruList<Window> list, final int file, final long start, final int length) {
+        for (int i = 0; i < list.size(); i++) {
+            if (list.get(i).has(file, start, length)) {
+                return list.use(i);
             }
         }
         return null;
     }
 
     private Window fill(final Window window, final int file, final long start, final int needed) {
-        final int wanted = Math.max(needed, BUFFER_BYTES);
         final OpenFile open = open(file);
+        final int wanted = readAhead.plan(file, start, needed);
+        read(window, open, start, wanted);
+        readAhead.prefetch(open.advised);
+        return window;
+    }
+
+    private Window read(final Window window, final OpenFile open, final long start, final int length) {
+        reads++;
+        bytesRead += length;
+        // Request the range even if it was prefetched: it may have been evicted since, and a cache miss would trigger
+        // the kernel's own read-ahead.
+        open.advised.willNeed(start, length);
         try {
-            readAhead.beforeRead(open.advised, file, start, wanted);
-            window.fill(open.channel, file, start, wanted);
+            window.fill(open.channel, open.file, start, length);
         } catch (final IOException e) {
-            throw new DamagedLogException(FileCycle.fileName(file) + ": cannot be read: " + IoErrors.of(e), e);
+            throw new DamagedLogException(FileCycle.fileName(open.file) + ": cannot be read: " + IoErrors.of(e), e);
         }
         return window;
     }
@@ -202,10 +264,15 @@ final class ClosedFiles implements AutoCloseable {
     /** A buffered range of a file, beginning at {@code start}. */
     private static final class Window {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+        private final int leastCapacity;
         private ByteBuffer bytes;
         private int file = NO_FILE;
         private long start;
         private int length;
+
+        Window(final int leastCapacity) {
+            this.leastCapacity = leastCapacity;
+        }
 
         boolean has(final int wantedFile, final long from, final int wantedLength) {
             return file == wantedFile && from >= start && from + wantedLength <= start + length;
@@ -231,7 +298,7 @@ final class ClosedFiles implements AutoCloseable {
                 throws IOException {
             file = NO_FILE;
             if (bytes == null || bytes.capacity() < wanted) {
-                bytes = ByteBuffer.allocateDirect(Math.max(BUFFER_BYTES, Integer.highestOneBit(wanted - 1) << 1));
+                bytes = ByteBuffer.allocateDirect(Math.max(leastCapacity, Integer.highestOneBit(wanted - 1) << 1));
                 buffer.wrap(bytes);
             }
             bytes.clear().limit(wanted);

@@ -16,6 +16,9 @@ final class ReadAhead {
     /** Bytes requested at a time. A flush may have to wait for them, which takes about 0.1 ms of disk time. */
     static final int STEP_BYTES = 128 * 1024;
 
+    /** Bytes of a random read: twice the distance between the slots of a file's index. */
+    static final int POINT_BYTES = 8 * 1024;
+
     private static final int MAX_CURSORS = 64;
 
     private final LruList<Cursor> cursors;
@@ -26,26 +29,32 @@ final class ReadAhead {
         cursors = new LruList<>(empty);
     }
 
-    /** Requests the range that is about to be read and, for a sequential reader, the data after it. */
-    void beforeRead(final AdvisedFile advised, final int file, final long start, final int length) {
-        // Request the range even if it was prefetched: it may have been evicted since, and a cache miss would trigger
-        // the kernel's own read-ahead.
-        advised.willNeed(start, length);
-        final long end = start + length;
+    /** Returns how many bytes a read should fetch: few for a random one, and a whole buffer for a sequential one. */
+    int plan(final int file, final long start, final int needed) {
         Cursor cursor = find(file, start);
         if (cursor == null) {
             cursor = cursors.useOldest();
             cursor.file = file;
-            cursor.requestedTo = end;
+            cursor.requestedTo = 0;
+            cursor.isSequential = false;
         } else {
-            cursor.requestedTo = Math.max(cursor.requestedTo, end);
-            while (end + AHEAD_BYTES - cursor.requestedTo >= STEP_BYTES) {
-                advised.willNeed(cursor.requestedTo, STEP_BYTES);
-                cursor.requestedTo += STEP_BYTES;
-            }
+            // A random read starts at a slot of the file's index, and may need the rest of an entry that starts near it.
+            cursor.isSequential |= start - cursor.start >= POINT_BYTES / 2;
         }
+        final int length = Math.max(needed, cursor.isSequential ? ClosedFiles.BUFFER_BYTES : POINT_BYTES);
         cursor.start = start;
-        cursor.end = StoreFormat.align(end);
+        cursor.end = StoreFormat.align(start + length);
+        cursor.requestedTo = Math.max(cursor.requestedTo, start + length);
+        return length;
+    }
+
+    /** Requests the data after the read that was last planned, if that is sequential. */
+    void prefetch(final AdvisedFile advised) {
+        final Cursor cursor = cursors.get(0);
+        while (cursor.isSequential && cursor.end + AHEAD_BYTES - cursor.requestedTo >= STEP_BYTES) {
+            advised.willNeed(cursor.requestedTo, STEP_BYTES);
+            cursor.requestedTo += STEP_BYTES;
+        }
     }
 
     private Cursor find(final int file, final long next) {
@@ -64,5 +73,6 @@ final class ReadAhead {
         private long start;
         private long end;
         private long requestedTo;
+        private boolean isSequential;
     }
 }

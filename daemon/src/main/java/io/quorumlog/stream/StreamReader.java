@@ -15,7 +15,7 @@ public final class StreamReader {
     /** About 600 KiB when all are used. */
     private static final int CACHE_BITS = 10;
 
-    /** A message that is at most this many entries from the previous one is probably in the same read buffer. */
+    /** A message that is at most this many entries from the previous one is cheap to find. */
     private static final int NEAR_ENTRIES = 64;
 
     private final ReplicaLog log;
@@ -24,7 +24,7 @@ public final class StreamReader {
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
-    private int seeks;
+    private long seeks;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
     private static final class CachedNode {
@@ -53,8 +53,8 @@ public final class StreamReader {
      * @param isVerified false only for a message that the caller verifies at another time
      */
     public LogRecord message(final long index, final boolean isVerified) {
-        seeks += Math.abs(index - messages.index()) > NEAR_ENTRIES ? 1 : 0;
-        return read(messages, index, RecordKind.MESSAGE, isVerified);
+        final boolean isFar = Math.abs(index - messages.index()) > NEAR_ENTRIES;
+        return read(messages, index, RecordKind.MESSAGE, isVerified, isFar);
     }
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */
@@ -68,8 +68,7 @@ public final class StreamReader {
         }
         final long term = log.termAt(index);
         if (cached.index != index || cached.term != term) {
-            seeks++;
-            final LogRecord entry = read(nodes, index, RecordKind.NODE, true);
+            final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
             input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
             cached.pointers.clear().addEncoded(input);
             cached.index = index;
@@ -78,10 +77,14 @@ public final class StreamReader {
         return cached.pointers;
     }
 
-    private LogRecord read(final EntryCursor cursor, final long index, final byte kind, final boolean isVerified) {
+    /** Counts each read of a file, and a search as one even if it reads only memory. */
+    private LogRecord read(
+            final EntryCursor cursor, final long index, final byte kind, final boolean isVerified, final boolean isSearch) {
         checkStored(index);
+        final long readsBefore = log.reader().diskReads();
         log.reader().moveTo(cursor, index);
         final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
+        seeks += Math.max(isSearch ? 1 : 0, log.reader().diskReads() - readsBefore);
         Invariant.check(entry.kind() == kind, "a stream points to another kind (index, kind)", index, entry.kind());
         return entry;
     }

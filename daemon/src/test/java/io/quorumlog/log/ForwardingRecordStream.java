@@ -61,6 +61,16 @@ public abstract class ForwardingRecordStream implements RecordStream {
     }
 
     @Override
+    public void wrapPart(final long position, final int offset, final int length, final UnsafeBuffer view) {
+        stream().wrapPart(position, offset, length, view);
+    }
+
+    @Override
+    public long diskReads() {
+        return stream().diskReads();
+    }
+
+    @Override
     public long next(final long position, final int recordLength) {
         return stream().next(position, recordLength);
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -52,6 +53,12 @@ public final class MemoryRecordStream implements RecordStream {
 
     /** For a node's own records behind a full file's last entry, while the next file is not ready. */
     private static final int BEHIND_FULL_BYTES = 4096;
+
+    private static final int PAGE_BYTES = 4096;
+
+    private final LongHashSet cachedPages = new LongHashSet();
+    private long coldBefore;
+    private long diskReads;
 
     private static final class File {
         final int number;
@@ -187,7 +194,22 @@ public final class MemoryRecordStream implements RecordStream {
         if (length == 0) {
             throw new DamagedLogException(fileName(file.number) + " at offset " + offset + ": no record stands there");
         }
+        if (position < coldBefore && cachedPages.add(position / PAGE_BYTES)) {
+            diskReads++;
+        }
         view.wrap(file.bytes, offset, length);
+    }
+
+    /** From now on, the first access to each page of the present records counts as a disk read. */
+    public void dropPageCache() {
+        final File newest = files.get(files.size() - 1);
+        coldBefore = RecordStream.position(newest.number, newest.end);
+        cachedPages.clear();
+    }
+
+    @Override
+    public long diskReads() {
+        return diskReads;
     }
 
     @Override

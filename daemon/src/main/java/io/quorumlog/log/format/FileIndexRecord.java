@@ -113,10 +113,12 @@ public final class FileIndexRecord {
 
     /** Whether the record's length matches its counts. */
     public boolean isWellFormed() {
-        if (buffer.capacity() < SLOTS_OFFSET) {
-            return false;
-        }
-        final long rest = buffer.capacity() - SLOTS_OFFSET;
+        return buffer.capacity() >= SLOTS_OFFSET && hasLength(buffer.capacity());
+    }
+
+    /** Whether the counts add up to this length. Needs only the part before the slots. */
+    boolean hasLength(final int length) {
+        final long rest = length - SLOTS_OFFSET;
         return slotCount() >= 0
                 && runCount() >= 0
                 && nonClientCount() >= 0
@@ -181,13 +183,20 @@ public final class FileIndexRecord {
     }
 
     public long slotIndex(final int slot) {
-        return buffer.getLong(SLOTS_OFFSET + slot * SIZE_OF_LONG, LITTLE_ENDIAN);
+        return buffer.getLong(indexField(slot), LITTLE_ENDIAN);
     }
 
     /** File offset of the slot's record. */
     public long slotOffset(final int slot) {
-        final int offsets = SLOTS_OFFSET + slotCount() * SIZE_OF_LONG;
-        return Integer.toUnsignedLong(buffer.getInt(offsets + slot * SIZE_OF_INT, LITTLE_ENDIAN));
+        return Integer.toUnsignedLong(buffer.getInt(offsetField(slotCount(), slot), LITTLE_ENDIAN));
+    }
+
+    static int indexField(final int slot) {
+        return SLOTS_OFFSET + slot * SIZE_OF_LONG;
+    }
+
+    static int offsetField(final int slotCount, final int slot) {
+        return indexField(slotCount) + slot * SIZE_OF_INT;
     }
 
     public long runFirstIndex(final int run) {

@@ -97,6 +97,21 @@ public interface RecordStream {
     /** Like {@link #wrap}, but guarantees only the header. For scans that skip payloads. */
     void wrapHeader(long position, UnsafeBuffer view);
 
+    /**
+     * Like {@link #wrap}, for a few bytes of a large record.
+     *
+     * @param offset in the record; the part must end within it
+     */
+    default void wrapPart(final long position, final int offset, final int length, final UnsafeBuffer view) {
+        wrap(position, view);
+        view.wrap(view, offset, length);
+    }
+
+    /** Number of reads since startup that may have waited for the disk. */
+    default long diskReads() {
+        return 0;
+    }
+
     /** Position of the next record in the same file, or {@link #NONE} if there is none yet. */
     long next(long position, int recordLength);
 
