@@ -56,6 +56,7 @@ public final class EventLoop implements AutoCloseable {
     private final Selector selector;
     private final PendingWrites writes = new PendingWrites();
     private final ExecutorService helpers;
+    private final NetMemory memory;
     private final PeerLinks links;
     private final ClusterClock clusterClock;
     private final ClientConnections clients;
@@ -93,8 +94,7 @@ public final class EventLoop implements AutoCloseable {
             final NanoClock nanoClock,
             final EpochClock wallClock)
             throws IOException {
-        final NetMemory memory =
-                NetMemory.of(settings, NetMemory.allowedBytes(settings.tls().context() != null));
+        memory = NetMemory.of(settings, NetMemory.allowedBytes(settings.tls().context() != null));
         final NetDescriptors descriptors = NetDescriptors.of(memory.maxPeers());
         this.nanoClock = nanoClock;
         this.wallClock = wallClock;
@@ -160,6 +160,16 @@ public final class EventLoop implements AutoCloseable {
     /** Returns the number of peer connections for which there is memory. */
     public int maxPeers() {
         return links.maxPeers();
+    }
+
+    /** Returns the budgets of the socket buffers at startup. */
+    public NetMemory memory() {
+        return memory;
+    }
+
+    /** Lowers the clients' budgets. Loop thread only. */
+    public void limitClients(final NetMemory lowered) {
+        clients.limit(lowered);
     }
 
     /** Attaches the replica and the flusher. Must be called once, before the first iteration. */

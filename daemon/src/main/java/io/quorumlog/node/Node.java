@@ -140,7 +140,7 @@ final class Node {
             processExit.withError(inDirectory("another member contradicts this data (" + thrown.getMessage()
                     + "); one of the two has lost state, as if its disk had been rolled back: keep this"
                     + " directory, and start the member that was rolled back without data"));
-        } else if (thrown instanceof CannotStartException) {
+        } else if (thrown instanceof CannotStartException || thrown instanceof TableMemory.ExhaustedException) {
             processExit.withError(thrown.getMessage());
         } else {
             processExit.withThrowable(thrown);
@@ -155,6 +155,7 @@ final class Node {
         final NodeIdentity identity = new NodeIdentity(config.nodeId(), config.membership());
         try (ListeningPorts ports = listeners.open(bindAddress);
                 EventLoop events = assembly.newLoop(bindAddress, ports)) {
+            final TableMemory tableMemory = assembly.newTableMemory(bindAddress, events);
             listeners.openHttp(bindAddress, events, metrics);
             LOG.info(
                     "start node={} version={} cluster={} data-dir={} bind={} durability={}",
@@ -183,7 +184,7 @@ final class Node {
                             + " every startup");
                 }
                 scrubber.start();
-                runUntilStopped(opened, identity, events, trace);
+                runUntilStopped(opened, identity, events, tableMemory, trace);
             }
         }
     }
@@ -199,7 +200,7 @@ final class Node {
     }
 
     private void runUntilStopped(
-            final OpenedLog opened, final NodeIdentity identity, final EventLoop events, final TraceFile trace) {
+            final OpenedLog opened, final NodeIdentity identity, final EventLoop events, final TableMemory tableMemory, final TraceFile trace) {
         try {
             final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), identity);
             log.markIfRoom(); // No earlier backup has this record, and BIRTH will refer to it.
@@ -213,7 +214,7 @@ final class Node {
             if (originMessage != null) {
                 LOG.info(originMessage);
             }
-            run(opened, log, events, trace);
+            run(opened, log, events, tableMemory, trace);
         } catch (final Throwable t) {
             // Fail before anything is closed: without memory or disk space, closing would only cause more errors.
             if (t instanceof DamagedLogException damage) {
@@ -223,12 +224,12 @@ final class Node {
         }
     }
 
-    private void run(final OpenedLog opened, final ReplicaLog log, final EventLoop events, final TraceFile trace)
+    private void run(final OpenedLog opened, final ReplicaLog log, final EventLoop events, final TableMemory tableMemory, final TraceFile trace)
             throws IOException {
         final FlushThread flushThread =
                 new FlushThread(opened, !config.isFsync(), events::wakeUp, this::onFlushFailure);
         final Replica replica = assembly.startReplica(
-                opened, log, events, flushThread, trace, () -> onFlushFailure(opened.diskFull()), this::onRemoved);
+                opened, log, events, tableMemory, flushThread, trace, () -> onFlushFailure(opened.diskFull()), this::onRemoved);
 
         flushThread.start();
         if (!beginLoop(events)) {

@@ -4,6 +4,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.net.Flusher;
 import io.quorumlog.net.ListeningPorts;
+import io.quorumlog.net.io.NetMemory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.TlsSettings;
 import io.quorumlog.node.config.NodeConfig;
@@ -20,7 +21,6 @@ import io.quorumlog.replica.Replica;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.OpenedLog;
-import io.quorumlog.table.TableLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
@@ -56,6 +56,7 @@ final class NodeAssembly {
             final OpenedLog opened,
             final ReplicaLog log,
             final EventLoop events,
+            final TableMemory tableMemory,
             final FlushThread flushThread,
             final TraceFile trace,
             final Runnable onDiskFull,
@@ -72,7 +73,7 @@ final class NodeAssembly {
                         events,
                         flushThread,
                         opened.disk(),
-                        TableLimits.DEFAULT.withTableBytes(config.tableBytes()),
+                        tableMemory,
                         onDiskFull,
                         onRemoved,
                         new PeersFile(config.dataDir()),
@@ -122,6 +123,15 @@ final class NodeAssembly {
         } catch (final IOException e) {
             throw new CannotStartException("can't start: " + e.getMessage(), e);
         }
+    }
+
+    TableMemory newTableMemory(final InetAddress bindAddress, final EventLoop events) throws CannotStartException {
+        return new TableMemory(
+                config.tableBytes(),
+                netSettings(bindAddress),
+                events.memory(),
+                NetMemory.availableBytes(tls.context() != null),
+                events::limitClients);
     }
 
     private NetSettings netSettings(final InetAddress bindAddress) {

@@ -30,7 +30,7 @@ record NodeEnvironment(
         EventLoop events,
         FlushThread flushThread,
         DiskSpace diskSpace,
-        TableLimits tableLimits,
+        TableMemory tableMemory,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,
@@ -59,6 +59,16 @@ record NodeEnvironment(
     @Override
     public int maxPeers() {
         return events.maxPeers();
+    }
+
+    @Override
+    public TableLimits tableLimits() {
+        return TableLimits.DEFAULT.withTableBytes(tableMemory.tableBytes());
+    }
+
+    @Override
+    public void beforeTableGrowth(final long bytes) {
+        tableMemory.beforeGrowth(bytes);
     }
 
     @Override

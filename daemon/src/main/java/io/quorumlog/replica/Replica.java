@@ -151,7 +151,7 @@ public final class Replica implements ReplicaPort {
                 config.electionTimeoutNs(),
                 nowNs);
         status = new ReplicaStatus(config, log, raft, directory, surroundings, levels, retention, trimmedFiles, nowNs);
-        table = new ReplicatedTable(log, surroundings.tableLimits());
+        table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
         log.listen(table);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());

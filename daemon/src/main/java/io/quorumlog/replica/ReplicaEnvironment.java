@@ -67,6 +67,9 @@ public interface ReplicaEnvironment {
         return TableLimits.DEFAULT;
     }
 
+    /** Called with the memory that the table is about to take in total. Throws if the node must stop instead. */
+    default void beforeTableGrowth(final long bytes) {}
+
     /** The current time in microseconds since the Unix epoch. */
     long epochMicros();
 

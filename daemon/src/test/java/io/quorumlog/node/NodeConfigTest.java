@@ -56,6 +56,12 @@ final class NodeConfigTest {
         assertEquals(new HostPort("fe80::1%eth0.100", 3), zoned.http());
     }
 
+    @ParameterizedTest
+    @CsvSource({"--idle=spin, 0", "--table-bytes=1048576, 1", "--table-bytes=256MiB, 256", "--table-bytes=1GiB, 1024"})
+    void tableBytesIsASizeOrLeftToTheMemory(final String flag, final long mebibytes) {
+        assertEquals(mebibytes << 20, parse("--node-id=1", "--cluster=" + MEMBERS, flag).tableBytes());
+    }
+
     @Test
     void everySettingCanBeAFlag() {
         final NodeConfig config = parse(
@@ -172,6 +178,12 @@ final class NodeConfigTest {
             --durability none                              | durability=none: must be fsync or page-cache
             --durability FSYNC                             | durability=FSYNC
             --heartbeat-ms 0                               | heartbeat-ms=0: must be a whole number from 1 to 60000
+            --table-bytes 0                                | table-bytes=0
+            --table-bytes 1048575                          | table-bytes=1048575
+            --table-bytes 1025MiB                          | table-bytes=1025MiB
+            --table-bytes 4GiB                             | table-bytes=4GiB
+            --table-bytes much                             | table-bytes=much
+            --table-bytes=                                 | table-bytes=:
             --heartbeat-ms 60001                           | heartbeat-ms=60001
             --heartbeat-ms 50MB                            | heartbeat-ms=50MB
             --election-timeout-ms 99                       | election-timeout-ms=99: must be at least twice

@@ -100,6 +100,13 @@ public final class ClientConnections {
 
     // Called by the event loop.
 
+    /** Changes the limits on the buffers of all clients together. */
+    public void limit(final NetMemory memory) {
+        smallInputs.limit(memory.smallInputBytes());
+        largeInputs.limit(memory.largeInputBytes());
+        outputs.limit(memory.outputBytes());
+    }
+
     public void time(final long now) {
         nowNs = now;
     }

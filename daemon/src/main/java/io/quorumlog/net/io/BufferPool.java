@@ -18,7 +18,7 @@ public final class BufferPool {
 
     private static final int SMALL_SIZES = 4;
 
-    private final long maxTakenBytes;
+    private long maxTakenBytes;
     private final long maxFreeBytes;
     private final Chunk[] freeSmall = new Chunk[SMALL_SIZES];
     private Chunk freeLarge;
@@ -47,6 +47,11 @@ public final class BufferPool {
     /** Whether the taken bytes have reached the limit. */
     public boolean isExhausted() {
         return takenBytes >= maxTakenBytes;
+    }
+
+    /** Changes the limit. Buffers that are already taken may exceed it until they are released. */
+    public void limit(final long newMaxTakenBytes) {
+        maxTakenBytes = newMaxTakenBytes;
     }
 
     public long maxTakenBytes() {

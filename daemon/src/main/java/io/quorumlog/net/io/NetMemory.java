@@ -57,18 +57,11 @@ public record NetMemory(
         // An incomplete frame needs space after it for further reads, and before it for frames from the same read.
         final int peerInputBytes = BufferPool.capacityFor(frameBytes + NetLimits.PEER_READ_AHEAD_BYTES);
         final int peerOutputBytes = BufferPool.capacityFor(NetLimits.PEER_OUTPUT_BYTES + frameBytes);
-        final int requestBytes = BufferPool.capacityFor(new RequestParser(settings.maxEntryBytes()).maxRequestBytes());
 
-        final long peerBytes = (long) peerInputBytes + peerOutputBytes + NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
+        final long peerBytes = peerBytes(peerInputBytes, peerOutputBytes);
         final int peers = settings.peerIds().length;
-        final long configuredBytes = peers * peerBytes
-                + RESERVED_BYTES
-                + settings.peerLimits().maxRecordBytes()
-                + 2 * NetLimits.CACHED_BYTES;
-        // Allow two maximum-size requests at a time. With less, one client that is slow to finish its request would
-        // lock out the others.
-        final long leastLarge = 2L * requestBytes;
-        final long leastBytes = configuredBytes + leastLarge + leastLarge / SMALL_SHARE + LEAST_OUTPUT_BYTES;
+        final long configuredBytes = fixedBytes(settings, peers, peerBytes);
+        final long leastBytes = configuredBytes + leastClientBytes(settings);
         if (directBytes < leastBytes) {
             throw new IOException("max-entry-bytes=" + settings.maxEntryBytes() + " with "
                     + settings.peerIds().length + " peers needs " + inMebibytes(leastBytes)
@@ -79,14 +72,55 @@ public record NetMemory(
         }
         final long sparePeers = Math.min(Math.max(0, RESERVED_PEERS - peers), (directBytes - leastBytes) / peerBytes);
         final long fixedBytes = configuredBytes + sparePeers * peerBytes;
-        final long half = (directBytes - fixedBytes) / 2;
-        final long large =
-                Math.max(leastLarge, Math.min(NetLimits.ALL_LARGE_INPUT_BYTES, half * SMALL_SHARE / (SMALL_SHARE + 1)));
+        final long large = largeInputBytes(settings, directBytes - fixedBytes);
         final long inputs = large + large / SMALL_SHARE;
         final long outputs = Math.min(NetLimits.ALL_OUTPUT_BYTES, directBytes - fixedBytes - inputs);
         final long furtherPeers = (directBytes - fixedBytes - inputs - outputs) / peerBytes;
         final int maxPeers = (int) Math.min(NetLimits.MAX_PEERS, peers + sparePeers + furtherPeers);
         return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, inputs - large, outputs);
+    }
+
+    /** The least memory with which all {@link #maxPeers} peers have room. */
+    public long leastBytes(final NetSettings settings) {
+        return fixedBytes(settings, maxPeers, peerBytes(peerInputBytes, peerOutputBytes)) + leastClientBytes(settings);
+    }
+
+    /** Lowers the clients' budgets until everything fits in {@code bytes}, but not below their minimum. */
+    public NetMemory within(final NetSettings settings, final long bytes) {
+        final long clientBytes = leastClientBytes(settings) + Math.max(0, bytes - leastBytes(settings));
+        if (clientBytes >= largeInputBytes + smallInputBytes + outputBytes) {
+            return this;
+        }
+        final long large = largeInputBytes(settings, clientBytes);
+        final long small = large / SMALL_SHARE;
+        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, small, clientBytes - large - small);
+    }
+
+    private static long peerBytes(final int inputBytes, final int outputBytes) {
+        return (long) inputBytes + outputBytes + NetLimits.FIRST_OUTPUT_CHUNK_BYTES;
+    }
+
+    private static long fixedBytes(final NetSettings settings, final int peers, final long peerBytes) {
+        return peers * peerBytes + RESERVED_BYTES + settings.peerLimits().maxRecordBytes() + 2 * NetLimits.CACHED_BYTES;
+    }
+
+    /**
+     * Allows two maximum-size requests at a time. With less, one client that is slow to finish its request would lock out
+     * the others.
+     */
+    private static long leastLargeBytes(final NetSettings settings) {
+        return 2L * BufferPool.capacityFor(new RequestParser(settings.maxEntryBytes()).maxRequestBytes());
+    }
+
+    private static long leastClientBytes(final NetSettings settings) {
+        final long large = leastLargeBytes(settings);
+        return large + large / SMALL_SHARE + LEAST_OUTPUT_BYTES;
+    }
+
+    /** All input gets half of the clients' memory. */
+    private static long largeInputBytes(final NetSettings settings, final long clientBytes) {
+        final long share = clientBytes / 2 * SMALL_SHARE / (SMALL_SHARE + 1);
+        return Math.max(leastLargeBytes(settings), Math.min(NetLimits.ALL_LARGE_INPUT_BYTES, share));
     }
 
     private static long inMebibytes(final long bytes) {
@@ -103,10 +137,17 @@ public record NetMemory(
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());
         final long heapBytes = Runtime.getRuntime().maxMemory();
-        final long memoryBytes =
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-        return allowedBytes(
-                configured > 0 ? configured : heapBytes, memoryBytes - (usesTls ? TLS_BYTES : 0), heapBytes);
+        return allowedBytes(configured > 0 ? configured : heapBytes, memoryBytes(usesTls), heapBytes);
+    }
+
+    /** Like {@link #allowedBytes(boolean)}, without the JVM's limit. */
+    public static long availableBytes(final boolean usesTls) {
+        return allowedBytes(Long.MAX_VALUE, memoryBytes(usesTls), Runtime.getRuntime().maxMemory());
+    }
+
+    private static long memoryBytes(final boolean usesTls) {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize()
+                - (usesTls ? TLS_BYTES : 0);
     }
 
     static long allowedBytes(final long configuredBytes, final long memoryBytes, final long heapBytes) {

@@ -26,7 +26,7 @@ import java.util.List;
  * @param heartbeatMs the leader's heartbeat interval
  * @param electionTimeoutMs the minimum election timeout; at least twice {@code heartbeatMs}
  * @param maxEntryBytes the maximum payload size
- * @param tableBytes the size of the replicated table at which streams may not grow
+ * @param tableBytes the size of the replicated table at which streams may not grow; 0 if the memory decides
  * @param retained the retention limits
  * @param warnings warnings about values that are valid but probably unintended
  * @param maxLevel the highest feature level that this member agrees to
@@ -82,7 +82,9 @@ public record NodeConfig(
 
     static final long MIN_RETAIN_MS = 60_000;
 
-    static final int MIN_TABLE_BYTES = 1 << 20;
+    public static final int MIN_TABLE_BYTES = 1 << 20;
+    /** The list of the table's pages is on the heap, and takes up to 1% of this. */
+    static final int MAX_TABLE_BYTES = 1 << 30;
 
     /** The membership that applies while the log is empty. */
     public Membership membership() {

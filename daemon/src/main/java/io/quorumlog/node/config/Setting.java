@@ -52,8 +52,8 @@ public enum Setting {
     TABLE_BYTES(
             "BYTES",
             null,
-            "memory for the state of streams, which limits their number; 1MiB to half of the Java heap (default: a"
-                    + " quarter of the heap)"),
+            "limit on the state of streams, and so on their number; 1MiB to 1GiB, and takes up to twice as much memory"
+                    + " (default: 64MiB, or less if memory is scarce)"),
     RETAIN_BYTES(
             "BYTES",
             "0",

@@ -89,19 +89,10 @@ public final class SettingsReader {
                 values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
     }
 
-    /** The table's pages are on the heap, and about two thirds full. */
     private long tableBytes() {
-        final long heapBytes = Runtime.getRuntime().maxMemory();
-        if (values.get(Setting.TABLE_BYTES) == null) {
-            return heapBytes / 4;
-        }
-        final int bytes = number(Setting.TABLE_BYTES, Units.SIZE, NodeConfig.MIN_TABLE_BYTES, Integer.MAX_VALUE);
-        if (bytes > heapBytes / 2) {
-            throw invalid(
-                    Setting.TABLE_BYTES,
-                    "exceeds half of the Java heap; lower it, or set JAVA_OPTS=-Xmx" + (3L * bytes >> 20) + "m");
-        }
-        return bytes;
+        return values.get(Setting.TABLE_BYTES) == null
+                ? 0
+                : number(Setting.TABLE_BYTES, Units.SIZE, NodeConfig.MIN_TABLE_BYTES, NodeConfig.MAX_TABLE_BYTES);
     }
 
     private String required(final Setting setting) {
