@@ -5,10 +5,12 @@ import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.table.NativeMemory;
 import io.quorumlog.table.Proposer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the {@linkplain Streams#select selected} stream, on the leader. Does not allocate.
@@ -20,12 +22,18 @@ public final class StreamWriter {
     /** Room beside a message in a peer frame, for the nodes and effects of an index of any height. */
     private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
 
+    /** Larger messages are assembled outside the heap, which connections may have filled. */
+    private static final int SMALL_MESSAGE_BYTES = 64 * 1024;
+
     private final ReplicaLog log;
     private final Proposer proposer;
     private final StreamRow stream;
     private final StreamIndex index;
     private final int maxMessageBytes;
-    private final ExpandableArrayBuffer message = new ExpandableArrayBuffer();
+    private final NativeMemory memory;
+    private final ExpandableArrayBuffer smallMessage = new ExpandableArrayBuffer();
+    private @Nullable UnsafeBuffer largeMessage;
+    private MutableDirectBuffer message = smallMessage;
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
 
     /** No stream expires before this, as far as this leader has set or seen. */
@@ -36,7 +44,9 @@ public final class StreamWriter {
             final Proposer proposer,
             final StreamRow stream,
             final StreamIndex index,
+            final NativeMemory memory,
             final int maxEntryBytes) {
+        this.memory = memory;
         this.log = log;
         this.proposer = proposer;
         this.stream = stream;
@@ -55,16 +65,24 @@ public final class StreamWriter {
         return MessageEntry.NAME_OFFSET + stream.nameLength();
     }
 
-    /** The payload of the next message. The caller writes the fields. */
+    /** The payload of the message that was last reserved. The caller writes the fields. */
     public MutableDirectBuffer message() {
         return message;
     }
 
     /** Covers one {@link #add} and one {@link #trim}. Returns false if Raft accepts nothing now. */
     public boolean reserveAdd(final int payloadLength) {
+        message = payloadLength <= SMALL_MESSAGE_BYTES ? smallMessage : largeMessage();
         final int nodes = index.nodesForAdd(stream);
         final int listBytes = nodes * index.maxListBytes();
         return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes());
+    }
+
+    private UnsafeBuffer largeMessage() {
+        if (largeMessage == null) {
+            largeMessage = memory.allocate(maxMessageBytes);
+        }
+        return largeMessage;
     }
 
     /** Covers this many calls of {@link #remove}. */

@@ -33,7 +33,7 @@ public final class Streams {
         rows = table.rows();
         reader = new StreamReader(log, table.limits().streamSeeks());
         index = new StreamIndex(table, proposer, reader);
-        writer = new StreamWriter(log, proposer, stream, index, maxEntryBytes);
+        writer = new StreamWriter(log, proposer, stream, index, table.memory(), maxEntryBytes);
         tree = new StreamTree(reader);
     }
 
