@@ -21,6 +21,9 @@ public final class DeleteCommands {
     /** The first argument of the next part; 0 before the first part. */
     private int next;
 
+    /** The first ID that has not been searched ahead of its part. */
+    private int searched;
+
     private long deleted;
     private long term;
     private int changedParts;
@@ -43,6 +46,7 @@ public final class DeleteCommands {
         final ReplicatedLog log = context.log();
         if (!context.isRetry() || next == 0) {
             next = isXdel ? 2 : 1;
+            searched = next;
             deleted = 0;
             changedParts = 0;
         }
@@ -59,9 +63,6 @@ public final class DeleteCommands {
 
     private Outcome deleteMessages(final Request request, final CommandContext context) {
         final Streams streams = context.log().streams();
-        if (!streams.reader().maySeek()) {
-            return context.retryIn(1);
-        }
         if (!StreamChecks.select(request, 1, streams)) {
             return endPart(request.argumentCount(), 0, request, context);
         }
@@ -72,6 +73,9 @@ public final class DeleteCommands {
             }
         }
         final int end = Math.min(request.argumentCount(), next + IDS_PER_PART);
+        if (!searchAhead(end, request, streams)) {
+            return context.retryIn(1);
+        }
         int count = 0;
         for (int i = next; i < end; i++) {
             Arguments.id(request, i, id);
@@ -89,6 +93,20 @@ public final class DeleteCommands {
             streams.writer().store();
         }
         return endPart(end, count, request, context);
+    }
+
+    /**
+     * A part is atomic, so it cannot pause. Its searches therefore run once before, over several iterations, which brings
+     * their nodes into memory. Returns whether all are done.
+     */
+    private boolean searchAhead(final int end, final Request request, final Streams streams) {
+        final StreamTree tree = streams.tree();
+        for (; searched < end && streams.reader().maySeek(); searched++) {
+            Arguments.id(request, searched, id);
+            tree.rankFrom(id);
+            tree.rankAfter(id);
+        }
+        return searched >= end;
     }
 
     private Outcome deleteStreams(final Request request, final CommandContext context) {

@@ -1,0 +1,66 @@
+package io.quorumlog.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.table.TableLimits;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Counts the disk reads per event-loop iteration for a stream whose messages are all on different pages. */
+class ColdStreamTest {
+    private static final int MESSAGES = 600;
+    private static final int SEEKS = 4;
+    /** The ration, and one search that starts just within it. */
+    private static final int MOST_READS = SEEKS + 12;
+
+    private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 16, SEEKS));
+
+    @BeforeEach
+    void writeAndDropCaches() {
+        for (int id = 1; id <= MESSAGES; id++) {
+            member.ask("XADD rare " + id + " f v", "APPEND " + "x".repeat(4096));
+        }
+        member.restart();
+        assertEquals(MESSAGES, member.number("XLEN rare"));
+        member.stream.dropPageCache();
+    }
+
+    @Test
+    void rangeIsSpreadOverIterations() {
+        assertTrue(askWithinRation("XRANGE rare - +", "600-0").startsWith("*600 "));
+    }
+
+    @Test
+    void deletionSpreadsItsSearchesAndStaysAtomic() {
+        final String ids =
+                IntStream.rangeClosed(1, 32).mapToObj(i -> " " + 18 * i).collect(Collectors.joining());
+        assertEquals(":32", askWithinRation("XDEL rare" + ids, ":"));
+        assertEquals(MESSAGES - 32, member.number("XLEN rare"));
+    }
+
+    /** Also checks that the log grows in at most one iteration. */
+    private String askWithinRation(final String request, final String lastPart) {
+        final StringBuilder reply = new StringBuilder();
+        final long firstReads = member.stream.diskReads();
+        long reads = firstReads;
+        long lastIndex = member.log.lastIndex();
+        int changes = 0;
+        member.client.send(request);
+        for (int i = 0; reply.indexOf(lastPart) < 0; i++) {
+            assertTrue(i < 10 * MESSAGES, reply::toString);
+            member.iterate();
+            final long more = member.stream.diskReads() - reads;
+            assertTrue(more <= MOST_READS, more + " reads in one iteration");
+            reads += more;
+            changes += member.log.lastIndex() > lastIndex ? 1 : 0;
+            lastIndex = member.log.lastIndex();
+            reply.append(member.client.replies());
+        }
+        assertTrue(reads - firstReads > MOST_READS, "the stream was not cold");
+        assertTrue(changes <= 1, changes + " changes");
+        return reply.toString();
+    }
+}
