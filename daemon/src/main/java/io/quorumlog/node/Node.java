@@ -200,7 +200,11 @@ final class Node {
     }
 
     private void runUntilStopped(
-            final OpenedLog opened, final NodeIdentity identity, final EventLoop events, final TableMemory tableMemory, final TraceFile trace) {
+            final OpenedLog opened,
+            final NodeIdentity identity,
+            final EventLoop events,
+            final TableMemory tableMemory,
+            final TraceFile trace) {
         try {
             final ReplicaLog log = new ReplicaLog(opened.stream(), opened.recovered(), identity);
             log.markIfRoom(); // No earlier backup has this record, and BIRTH will refer to it.
@@ -224,12 +228,24 @@ final class Node {
         }
     }
 
-    private void run(final OpenedLog opened, final ReplicaLog log, final EventLoop events, final TableMemory tableMemory, final TraceFile trace)
+    private void run(
+            final OpenedLog opened,
+            final ReplicaLog log,
+            final EventLoop events,
+            final TableMemory tableMemory,
+            final TraceFile trace)
             throws IOException {
         final FlushThread flushThread =
                 new FlushThread(opened, !config.isFsync(), events::wakeUp, this::onFlushFailure);
         final Replica replica = assembly.startReplica(
-                opened, log, events, tableMemory, flushThread, trace, () -> onFlushFailure(opened.diskFull()), this::onRemoved);
+                opened,
+                log,
+                events,
+                tableMemory,
+                flushThread,
+                trace,
+                () -> onFlushFailure(opened.diskFull()),
+                this::onRemoved);
 
         flushThread.start();
         if (!beginLoop(events)) {

@@ -38,7 +38,8 @@ final class ReadAhead {
             cursor.requestedTo = 0;
             cursor.isSequential = false;
         } else {
-            // A random read starts at a slot of the file's index, and may need the rest of an entry that starts near it.
+            // A random read starts at a slot of the file's index, and may need the rest of an entry that starts near
+            // it.
             cursor.isSequential |= start - cursor.start >= POINT_BYTES / 2;
         }
         final int length = Math.max(needed, cursor.isSequential ? ClosedFiles.BUFFER_BYTES : POINT_BYTES);

@@ -79,7 +79,11 @@ public final class StreamReader {
 
     /** Counts each read of a file, and a search as one even if it reads only memory. */
     private LogRecord read(
-            final EntryCursor cursor, final long index, final byte kind, final boolean isVerified, final boolean isSearch) {
+            final EntryCursor cursor,
+            final long index,
+            final byte kind,
+            final boolean isVerified,
+            final boolean isSearch) {
         checkStored(index);
         final long readsBefore = log.reader().diskReads();
         log.reader().moveTo(cursor, index);

@@ -59,7 +59,9 @@ final class NodeConfigTest {
     @ParameterizedTest
     @CsvSource({"--idle=spin, 0", "--table-bytes=1048576, 1", "--table-bytes=256MiB, 256", "--table-bytes=1GiB, 1024"})
     void tableBytesIsASizeOrLeftToTheMemory(final String flag, final long mebibytes) {
-        assertEquals(mebibytes << 20, parse("--node-id=1", "--cluster=" + MEMBERS, flag).tableBytes());
+        assertEquals(
+                mebibytes << 20,
+                parse("--node-id=1", "--cluster=" + MEMBERS, flag).tableBytes());
     }
 
     @Test

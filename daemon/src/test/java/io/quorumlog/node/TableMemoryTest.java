@@ -21,7 +21,15 @@ class TableMemoryTest {
     private static final long JVM_BYTES = (78 + 92) * MIB;
 
     private static final NetSettings SETTINGS = new NetSettings(
-            1, Membership.of(1, 2, 3), InetAddress.getLoopbackAddress(), true, 1, 1 << 20, true, false, TlsSettings.NONE);
+            1,
+            Membership.of(1, 2, 3),
+            InetAddress.getLoopbackAddress(),
+            true,
+            1,
+            1 << 20,
+            true,
+            false,
+            TlsSettings.NONE);
 
     private NetMemory atStart;
     private NetMemory buffers;

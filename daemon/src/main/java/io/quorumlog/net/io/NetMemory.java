@@ -142,7 +142,8 @@ public record NetMemory(
 
     /** Like {@link #allowedBytes(boolean)}, without the JVM's limit. */
     public static long availableBytes(final boolean usesTls) {
-        return allowedBytes(Long.MAX_VALUE, memoryBytes(usesTls), Runtime.getRuntime().maxMemory());
+        return allowedBytes(
+                Long.MAX_VALUE, memoryBytes(usesTls), Runtime.getRuntime().maxMemory());
     }
 
     private static long memoryBytes(final boolean usesTls) {
