@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A cluster of real processes on this machine, started by {@code scripts/node} on free ports, ids 1 to n. Its data is
@@ -168,6 +169,14 @@ final class LocalCluster implements AutoCloseable {
 
     ProcessHandle process(final int id) {
         return processes.get(id).handle();
+    }
+
+    /** The processes of all members, starting with this one's. */
+    List<ProcessHandle> processesFrom(final int id) {
+        return Stream.iterate(id, this::next)
+                .limit(addresses.size())
+                .map(this::process)
+                .toList();
     }
 
     /** SIGKILL; does not wait. */

@@ -22,12 +22,8 @@ final class Slices implements AutoCloseable {
 
     Slices(final LocalCluster cluster, final ClientLoad load, final Append append) throws IOException {
         final int leader = cluster.awaitLeader();
-        final int follower = cluster.next(leader);
-        processes = List.of(
-                cluster.process(leader),
-                cluster.process(follower),
-                cluster.process(cluster.next(follower)),
-                ProcessHandle.current());
+        processes = new ArrayList<>(cluster.processesFrom(leader));
+        processes.add(ProcessHandle.current());
         cpuNs = new long[processes.size()];
         loop = new ClosedLoop(cluster.address(leader), Access.ANONYMOUS, load.writers(), load.inFlight(), append);
     }
@@ -80,7 +76,7 @@ final class Slices implements AutoCloseable {
         return String.format(Locale.ROOT, "%.3f (%.3f to %.3f)", ratio, ratio - margin, ratio + margin);
     }
 
-    private static double mean(final List<Double> values) {
+    static double mean(final List<Double> values) {
         return values.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
     }
 

@@ -12,9 +12,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients, paired, report and tail really run, if only for a moment, and leave nothing behind. */
+/** The commands catch-up, clients, paired, report, streams and tail really run, if only for a moment, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
+    /** It comes with redis-cli, and is the server under another name. */
+    private static final Path REDIS = Path.of("/usr/bin/redis-check-rdb");
+
     @Test
     @Tag("faults")
     void aWipedFollowerCatchesUpBesideALoad() {
@@ -73,10 +76,8 @@ final class BenchProgramsIT extends BenchScript {
 
     @Test
     void redisTakesItsTurns(@TempDir final Path programs) throws IOException {
-        // It comes with redis-cli, and is the server under another name.
-        final Path program = Path.of("/usr/bin/redis-check-rdb");
-        assumeTrue(Files.isExecutable(program), "Redis is not installed");
-        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), program);
+        assumeTrue(Files.isExecutable(REDIS), "Redis is not installed");
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
 
         final Outcome outcome =
                 run("clients", "--redis=" + server, "--rounds=1", "--seconds=0.3", "--rows=50,tails-50");
@@ -87,6 +88,19 @@ final class BenchProgramsIT extends BenchScript {
                         .matches(
                                 "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
                 outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void streamsAreComparedWithRedisAndWithAppend(@TempDir final Path programs) throws IOException {
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
+
+        final Outcome outcome =
+                run("streams", "--redis=" + server, "--rows=50", "--rounds=2", "--seconds=0.01", "--warm-up=0");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(outcome.output().matches("(?s).*/ APPEND: \\d.*/ redis-server: \\d.*"), outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 
