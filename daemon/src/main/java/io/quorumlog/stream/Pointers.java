@@ -91,16 +91,27 @@ final class Pointers {
         long sequence = 0;
         long index = 0;
         for (int slot = 0; slot < size; slot++) {
-            final long distance = index(slot) - index;
-            at = Varints.put(target, at, ms(slot) - ms);
-            at = Varints.put(target, at, sequence(slot) - (ms(slot) == ms ? sequence : 0));
-            at = Varints.put(target, at, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
-            at = Varints.put(target, at, count(slot));
+            final long sequenceStep = ms(slot) == ms ? sequence(slot) - sequence : sequence(slot);
+            at = encode(target, at, ms(slot) - ms, sequenceStep, index(slot) - index, count(slot));
             ms = ms(slot);
             sequence = sequence(slot);
             index = index(slot);
         }
         return at;
+    }
+
+    /** Encodes one pointer, given its differences from the previous one. Returns the offset after it. */
+    static int encode(
+            final MutableDirectBuffer target,
+            final int offset,
+            final long msStep,
+            final long sequenceStep,
+            final long indexStep,
+            final long count) {
+        int at = Varints.put(target, offset, msStep);
+        at = Varints.put(target, at, sequenceStep);
+        at = Varints.put(target, at, (indexStep << 1) ^ (indexStep >> (Long.SIZE - 1)));
+        return Varints.put(target, at, count);
     }
 
     /** Adds the pointers that fill the rest of the input. */

@@ -65,12 +65,15 @@ final class StreamIndex {
         for (int level = stream.height; level > 0; level--) {
             addLevel(stream, level, root);
         }
-        root.addAll(stream.newest);
+        root.addAll(stream.newest.list());
     }
 
     void add(final StreamRow stream, final StreamId id, final long index) {
-        Pointers list = stream.newest;
-        list.add(id.ms(), id.sequence(), index, 1);
+        stream.newest.add(id.ms(), id.sequence(), index);
+        if (stream.newest.size() < fanOut) {
+            return;
+        }
+        Pointers list = stream.newest.list();
         int level = 0;
         while (list.size() >= fanOut) {
             final long count = list.total();
@@ -95,7 +98,7 @@ final class StreamIndex {
             }
             rest -= total;
         }
-        removeBelow(stream.newest, rest, 0);
+        removeBelow(stream.newest.list(), rest, 0);
     }
 
     private void removeBelow(final Pointers list, final long rank, final int depth) {

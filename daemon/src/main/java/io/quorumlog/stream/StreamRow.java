@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A stream's row, decoded. The key is {@code 's' | hash of the name (6, big-endian) | name}. The value is a list of
- * {@link Varints}: the fields in the order below, and then the pointers to the newest messages.
+ * {@link Varints}: the fields in the order below, and then the {@link NewestPointers}.
  */
 public final class StreamRow {
     public static final byte TYPE = 's';
@@ -40,7 +40,7 @@ public final class StreamRow {
     long oldestIndex;
 
     long expiresAtMs;
-    final Pointers newest = new Pointers();
+    final NewestPointers newest = new NewestPointers();
 
     /** The key, and room for the value. */
     final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
@@ -139,7 +139,7 @@ public final class StreamRow {
         height = (int) input.next();
         oldestIndex = input.next();
         expiresAtMs = input.next();
-        newest.clear().addEncoded(input);
+        newest.read(input, lastId);
     }
 
     /** Writes the value after the key, and returns its length. */
@@ -155,14 +155,11 @@ public final class StreamRow {
         at = Varints.put(buffer, at, height);
         at = Varints.put(buffer, at, oldestIndex);
         at = Varints.put(buffer, at, expiresAtMs);
-        return newest.encode(buffer, at) - keyLength;
+        return newest.write(buffer, at, lastId) - keyLength;
     }
 
     /** An upper bound on the effect that stores this row, even with one more pointer. */
     int maxEffectBytes() {
-        return TableEntry.EFFECT_HEADER_LENGTH
-                + keyLength
-                + MAX_FIELDS_BYTES
-                + (newest.size() + 1) * Pointers.MAX_POINTER_BYTES;
+        return TableEntry.EFFECT_HEADER_LENGTH + keyLength + MAX_FIELDS_BYTES + newest.maxBytes();
     }
 }

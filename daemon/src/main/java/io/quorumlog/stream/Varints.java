@@ -35,6 +35,12 @@ final class Varints {
         return position < limit;
     }
 
+    /** Copies the unread bytes to the start of {@code target}, and returns their number. */
+    int copyRest(final UnsafeBuffer target) {
+        target.putBytes(0, source, position, limit - position);
+        return limit - position;
+    }
+
     long next() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE && position < limit; shift += 7) {

@@ -122,8 +122,7 @@ public final class Proposer {
 
     /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
     public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
-        effects.add(TableEntry.PUT, row, 0, keyLength, valueLength);
-        effects.setValue(row, keyLength, valueLength);
+        effects.put(row, keyLength, valueLength);
         table.rows().apply(TableEntry.PUT, row, 0, keyLength, valueLength);
     }
 

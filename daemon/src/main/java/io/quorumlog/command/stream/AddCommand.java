@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class AddCommand {
     private static final String NOT_RISING =
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
+    private static final int CR_LF_LENGTH = 2;
 
     private enum Generated {
         NOTHING,
@@ -157,8 +158,21 @@ public final class AddCommand {
                         + "; delete streams, or raise the setting on all members";
     }
 
+    /** In a request that is an array, the fields already are bulk strings, and this is where the first one starts. */
+    private int encodedOffset(final Request request) {
+        return request.argumentOffset(firstField - 1) + request.argumentLength(firstField - 1) + CR_LF_LENGTH;
+    }
+
+    private int encodedLength(final Request request) {
+        final int last = request.argumentCount() - 1;
+        return request.argumentOffset(last) + request.argumentLength(last) + CR_LF_LENGTH - encodedOffset(request);
+    }
+
     private int fieldsLength(final Request request) {
         int length = ReplyWriter.headerLength(request.argumentCount() - firstField);
+        if (!request.isInline()) {
+            return length + encodedLength(request);
+        }
         for (int i = firstField; i < request.argumentCount(); i++) {
             length += ReplyWriter.bulkLength(request.argumentLength(i));
         }
@@ -167,6 +181,10 @@ public final class AddCommand {
 
     private void writeFields(final Request request, final MutableDirectBuffer message, final int offset) {
         int at = offset + ReplyWriter.arrayHeader(message, offset, request.argumentCount() - firstField);
+        if (!request.isInline()) {
+            message.putBytes(at, request.buffer(), encodedOffset(request), encodedLength(request));
+            return;
+        }
         for (int i = firstField; i < request.argumentCount(); i++) {
             at += ReplyWriter.bulk(message, at, request.buffer(), request.argumentOffset(i), request.argumentLength(i));
         }
