@@ -9,10 +9,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A view of a sorted run of rows: {@code count (2) | start of the rows (2) | offset (2) ... | free | row ...}. The offsets grow
  * from the front, and the rows from the back, without holes. A row is {@code keyLength (2) | valueLength (2) | key | value}.
+ * The spare bits of an offset hold a tag, a hash of the key, so that {@link #find} reads few rows that are not in the cache.
  */
 final class Page {
     /** At least four of the largest rows fit, so that either half of a split page has room for another one. */
     static final int BYTES = 4096;
+
+    private static final int OFFSET_MASK = BYTES - 1;
+    private static final int TAG_MASK = 0xFFFF & ~OFFSET_MASK;
+    private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
 
     private static final int ROWS_START_OFFSET = Short.BYTES;
     private static final int SLOTS_OFFSET = 2 * Short.BYTES;
@@ -78,14 +83,9 @@ final class Page {
 
     /** A key's first eight bytes, padded with zeros. Different prefixes have the same unsigned order as their keys. */
     static long prefix(final UnsafeBuffer key, final int offset, final int length) {
-        if (length >= Long.BYTES) {
-            return key.getLong(offset, BIG_ENDIAN);
-        }
-        long prefix = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            prefix = (prefix << Byte.SIZE) | (i < length ? Byte.toUnsignedInt(key.getByte(offset + i)) : 0);
-        }
-        return prefix;
+        final int at = Math.min(offset, key.capacity() - Long.BYTES); // A short key may end the buffer.
+        final long word = key.getLong(at, BIG_ENDIAN) << ((offset - at) * Byte.SIZE);
+        return length >= Long.BYTES ? word : word & ~(-1L >>> (length * Byte.SIZE));
     }
 
     long firstPrefix() {
@@ -108,6 +108,23 @@ final class Page {
             }
         }
         return ownLength - length;
+    }
+
+    private static int tag(final UnsafeBuffer key, final int offset, final int length) {
+        final long last = length > Long.BYTES ? prefix(key, offset + length - Long.BYTES, Long.BYTES) : 0;
+        return (int) (((prefix(key, offset, length) * MIXER + last) * MIXER) >>> (Long.SIZE - Short.SIZE)) & TAG_MASK;
+    }
+
+    /** The key's slot, or -1. */
+    int find(final UnsafeBuffer key, final int length) {
+        final int tag = tag(key, 0, length);
+        final int count = count();
+        for (int slot = 0; slot < count; slot++) {
+            if ((shortAt(slotOffset(slot)) & TAG_MASK) == tag && compare(slot, key, length) == 0) {
+                return slot;
+            }
+        }
+        return -1;
     }
 
     /** The key's slot, or {@code -(insertion point) - 1}. */
@@ -138,7 +155,7 @@ final class Page {
         putShort(row + Short.BYTES, valueLength);
         buffer.putBytes(base + row + ROW_HEADER_LENGTH, source, offset, keyLength + valueLength);
         move(slotOffset(slot), slotOffset(slot + 1), (count - slot) * Short.BYTES);
-        putShort(slotOffset(slot), row);
+        putShort(slotOffset(slot), row | tag(buffer, base + row + ROW_HEADER_LENGTH, keyLength));
         putShort(ROWS_START_OFFSET, row);
         putShort(0, count + 1);
     }
@@ -152,8 +169,9 @@ final class Page {
         if (row > rowsStart) {
             move(rowsStart, rowsStart + length, row - rowsStart);
             for (int i = 0; i < count; i++) {
-                final int other = rowOffset(i);
-                putShort(slotOffset(i), other + (length & ((other - row) >> 31))); // A branch would be unpredictable.
+                final int other = shortAt(slotOffset(i));
+                final int ifMoved = ((other & OFFSET_MASK) - row) >> 31; // A branch would be unpredictable.
+                putShort(slotOffset(i), other + (length & ifMoved));
             }
         }
         putShort(ROWS_START_OFFSET, rowsStart + length);
@@ -199,7 +217,7 @@ final class Page {
     }
 
     private int rowOffset(final int slot) {
-        return shortAt(slotOffset(slot));
+        return shortAt(slotOffset(slot)) & OFFSET_MASK;
     }
 
     /** The ranges may overlap. */

@@ -67,7 +67,7 @@ public final class RowMap {
         int slot = hints[hint] & ((1 << SLOT_BITS) - 1);
         if (!isKeyAt(page, slot)) {
             page = pageOfKey();
-            slot = page(page).search(key, keyLength);
+            slot = page(page).find(key, keyLength);
             if (slot < 0) {
                 return false;
             }
@@ -77,7 +77,17 @@ public final class RowMap {
     }
 
     private boolean isKeyAt(final int page, final int slot) {
-        return page < pages.size() && slot < page(page).count() && view.compare(slot, key, keyLength) == 0;
+        // In a large table, most hints are those of other keys. The prefixes show that without reading the page.
+        return page < pages.size()
+                && isBelow(keyPrefix, prefixes.getLong(page)) == 0
+                && (page + 1 == pages.size() || isBelow(prefixes.getLong(page + 1), keyPrefix) == 0)
+                && slot < page(page).count()
+                && view.compare(slot, key, keyLength) == 0;
+    }
+
+    /** -1 if {@code a} is below {@code b}, both unsigned, and otherwise 0. A branch would be unpredictable. */
+    private static int isBelow(final long a, final long b) {
+        return (int) (((~a & b) | ((~a | b) & (a - b))) >> (Long.SIZE - 1));
     }
 
     /** Moves {@code row} to the first row whose key is greater than this one. Returns false if there is none. */
@@ -112,18 +122,17 @@ public final class RowMap {
 
     /** The last page that starts at or before {@link #key}, or else the first. */
     private int pageOfKey() {
-        int low = 1;
-        int high = pages.size() - 1;
-        while (low <= high) {
-            final int middle = (low + high) >>> 1;
-            final int order = Long.compareUnsigned(prefixes.getLong(middle), keyPrefix);
-            if (order < 0 || (order == 0 && page(middle).compare(0, key, keyLength) <= 0)) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
+        int low = 0;
+        for (int candidates = pages.size(); candidates > 1; candidates -= candidates / 2) {
+            final int half = candidates / 2;
+            final long prefix = prefixes.getLong(low + half);
+            if (prefix != keyPrefix) {
+                low += half & isBelow(prefix, keyPrefix);
+            } else if (page(low + half).compare(0, key, keyLength) <= 0) {
+                low += half;
             }
         }
-        return low - 1;
+        return low;
     }
 
     /** Applies an effect of a {@link TableEntry}. The value directly follows the key in {@code source}. */
@@ -160,6 +169,10 @@ public final class RowMap {
     private boolean replace(final DirectBuffer source, final int offset, final int valueLength) {
         final Page page = page(found.page);
         final int growth = valueLength - found.valueLength();
+        if (growth == 0) {
+            found.patch(source, offset + found.keyLength(), valueLength);
+            return true;
+        }
         if (!page.hasRoom(growth)) {
             return false;
         }
