@@ -1,16 +1,20 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.TableEntry;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Level 0 of a stream's index, which ends the stream's row. Adding a message does not decode the earlier pointers.
  *
  * <p>The encoding is a list of {@link Varints}: the number of pointers; if there are any, the last one's ID, relative to the
- * stream's last ID, and its log index; and then the {@link Pointers}.
+ * stream's last ID, its log index, and the length of the {@link Pointers}; and then those. Zeros may follow.
  */
 final class NewestPointers {
-    private static final int MAX_SUMMARY_BYTES = 1 + 3 * Varints.MAX_LENGTH;
+    private static final int MAX_SUMMARY_BYTES = 1 + 3 * Varints.MAX_LENGTH + 2;
+
+    /** A growing row is padded to a multiple of this, because the table replaces a row fastest if its size stays. */
+    private static final int GROWTH_BYTES = 32;
 
     private final Pointers decoded = new Pointers();
     private final Varints input = new Varints();
@@ -68,11 +72,12 @@ final class NewestPointers {
         size = (int) row.next();
         if (size > 0) {
             setLast(row.next() ^ lastId.ms(), row.next() ^ lastId.sequence(), row.next());
-            length = row.copyRest(encoded);
+            length = (int) row.next();
+            row.copy(encoded, length);
         }
     }
 
-    /** Returns the offset after the last pointer. */
+    /** Returns the offset of the row's end. */
     int write(final UnsafeBuffer row, final int offset, final StreamId lastId) {
         if (isDecoded) {
             clear();
@@ -85,13 +90,21 @@ final class NewestPointers {
             at = Varints.put(row, at, lastMs ^ lastId.ms());
             at = Varints.put(row, at, lastSequence ^ lastId.sequence());
             at = Varints.put(row, at, lastIndex);
+            at = Varints.put(row, at, length);
             row.putBytes(at, encoded, 0, length);
+            at += length;
         }
-        return at + length;
+        if (size <= 1) {
+            return at;
+        }
+        for (int zeros = 0; zeros < GROWTH_BYTES; zeros += Long.BYTES) {
+            row.putLong(at + zeros, 0);
+        }
+        return BitUtil.align(at, GROWTH_BYTES);
     }
 
     /** An upper bound on what {@link #write} writes, even with one more pointer. */
     int maxBytes() {
-        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_POINTER_BYTES;
+        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_POINTER_BYTES + GROWTH_BYTES;
     }
 }

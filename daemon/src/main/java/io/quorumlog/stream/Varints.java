@@ -35,10 +35,12 @@ final class Varints {
         return position < limit;
     }
 
-    /** Copies the unread bytes to the start of {@code target}, and returns their number. */
-    int copyRest(final UnsafeBuffer target) {
-        target.putBytes(0, source, position, limit - position);
-        return limit - position;
+    /** Copies the next bytes to the start of {@code target}. */
+    void copy(final UnsafeBuffer target, final int length) {
+        Invariant.check(
+                length <= limit - position, "a stream's row is too short (length, rest)", length, limit - position);
+        target.putBytes(0, source, position, length);
+        position += length;
     }
 
     long next() {

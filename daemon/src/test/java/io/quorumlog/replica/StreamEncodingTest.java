@@ -25,7 +25,8 @@ class StreamEncodingTest {
 
     @Test
     void pointersSurviveALastIdThatIsNotTheLastMessages() {
-        member.ask("XADD a 5-1 f v", "XADD a 5-7 f v", "XDEL a 5-7", "XADD a 5-9 f v", "XSETID a 6-3", "XADD a 6-4 f v");
+        member.ask(
+                "XADD a 5-1 f v", "XADD a 5-7 f v", "XDEL a 5-7", "XADD a 5-9 f v", "XSETID a 6-3", "XADD a 6-4 f v");
         member.restart();
 
         assertEquals(
