@@ -36,7 +36,7 @@ final class StreamsMain implements Callable<Integer> {
             description = "any of few, many, 50, range; default: all")
     private List<String> rows;
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "24", description = "per row; default: 24")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "20", description = "per row; default: 20")
     private int rounds;
 
     @Option(names = "--seconds", paramLabel = "S", defaultValue = "0.5", description = "per turn; default: 0.5")
@@ -45,8 +45,8 @@ final class StreamsMain implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             paramLabel = "S",
-            defaultValue = "15",
-            description = "seconds for a cluster's JVMs to compile, before each row; default: 15")
+            defaultValue = "48",
+            description = "seconds for a cluster's JVMs to compile; later rows get a quarter of it; default: 48")
     private double warmUpSeconds;
 
     @Option(
@@ -67,6 +67,8 @@ final class StreamsMain implements Callable<Integer> {
 
     @Spec
     private CommandSpec spec;
+
+    private boolean isFirstRow = true;
 
     private StreamsMain() {}
 
@@ -92,6 +94,7 @@ final class StreamsMain implements Callable<Integer> {
             for (final StreamLoad load : StreamLoad.ALL) {
                 if (rows.contains(load.name())) {
                     compare(load.title(), prepare(load, own, other, redis));
+                    isFirstRow = false;
                 }
             }
         }
@@ -153,7 +156,8 @@ final class StreamsMain implements Callable<Integer> {
     }
 
     private void warmUp(final List<RedisBenchmark> loads) throws IOException, InterruptedException {
-        for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < warmUpSeconds * 1e9; ) {
+        final double warmUpNs = warmUpSeconds * 1e9 / (isFirstRow ? 1 : 4);
+        for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < warmUpNs; ) {
             for (final RedisBenchmark load : loads) {
                 load.warmUp(seconds);
             }
