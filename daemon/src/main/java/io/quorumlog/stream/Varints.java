@@ -35,6 +35,14 @@ final class Varints {
         return position < limit;
     }
 
+    /** Copies the next bytes to the start of {@code target}. */
+    void copy(final UnsafeBuffer target, final int length) {
+        Invariant.check(
+                length <= limit - position, "a stream's row is too short (length, rest)", length, limit - position);
+        target.putBytes(0, source, position, length);
+        position += length;
+    }
+
     long next() {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE && position < limit; shift += 7) {
