@@ -5,7 +5,10 @@ import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
+    private static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final LeaderFinder finder;
     private final CallTime callTime;
     private final ConnectionPool pool = new ConnectionPool();
@@ -50,6 +55,63 @@ final class NodeCalls implements AutoCloseable {
             }
         } while (finder.next(rounds));
         throw new UnavailableException("no leader answered" + finder.because());
+    }
+
+    /** See {@link QuorumLogClient#commandsOnce}. */
+    List<Reply> leaderOnce(List<byte[]> frames) {
+        finder.survivor().check();
+        CallTime time = callTime.begin(0);
+        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
+        do {
+            List<Reply> replies = exchangeOnce(liveLeader(time), frames, time);
+            rounds.answered();
+            // A refused request is repeated only if no later one can have taken effect, so that the order holds.
+            while (!replies.isEmpty() && mustBeRepeated(replies.get(replies.size() - 1))) {
+                replies.remove(replies.size() - 1);
+            }
+            if (!replies.isEmpty()) {
+                return replies;
+            }
+        } while (finder.next(rounds));
+        throw new UnavailableException("no leader answered" + finder.because());
+    }
+
+    /** A leader that has just answered. On an idle connection to a dead one, the outcome would be needlessly unknown. */
+    private NodeConnection liveLeader(CallTime time) {
+        NodeConnection connection = pooledLeader(true);
+        if (connection != null && System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS) {
+            return connection;
+        }
+        if (connection != null) {
+            connection.close();
+        }
+        return finder.connectToLeader(time);
+    }
+
+    private List<Reply> exchangeOnce(NodeConnection connection, List<byte[]> frames, CallTime time) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        frames.forEach(all::writeBytes);
+        List<Reply> replies = new ArrayList<>();
+        try {
+            connection.send(all.toByteArray(), time.endNs());
+            while (replies.size() < frames.size()) {
+                replies.add(connection.receive(time, Deadlines.NEVER_NS));
+            }
+            if (replies.stream().anyMatch(Replies::isLoggedOut)) {
+                connection.close();
+            } else {
+                pool.giveBack(connection);
+            }
+        } catch (IOException e) {
+            connection.close();
+            if (!Thread.currentThread().isInterrupted()) {
+                finder.suspect(connection.address(), e);
+            }
+            Reply unknown = new Reply.Failure(
+                    "UNCERTAIN no reply from " + connection.address() + ": " + LeaderFinder.inWords(e));
+            replies.addAll(Collections.nCopies(frames.size() - replies.size(), unknown));
+        }
+        return replies;
     }
 
     private NodeConnection pooledLeader(boolean repeatable) {

@@ -496,7 +496,8 @@ public final class QuorumLogClient implements AutoCloseable {
      *
      * <p>The command goes to the leader if it is known, and otherwise to any node. The client follows NOTLEADER
      * redirects and retries after NOLEADER. The command may be sent more than once if a connection breaks or if the
-     * reply takes longer than about a second, as with a blocking READ.
+     * reply takes longer than about a second, as with a blocking READ. XADD is the exception: it is sent as by
+     * {@link #commandsOnce}.
      *
      * @param arguments the command name, followed by its arguments.
      * @return the node's reply; an error reply is returned, not thrown.
@@ -506,18 +507,56 @@ public final class QuorumLogClient implements AutoCloseable {
      *     methods, a node may have executed the command.
      */
     public Reply command(byte[]... arguments) {
-        String word = new String(arguments[0], StandardCharsets.UTF_8).toUpperCase(Locale.ROOT);
-        switch (word) {
-            case "APPEND", "APPENDIF" -> throw new IllegalArgumentException(word + ": use append or appendIf");
-            case "TAIL" -> throw new IllegalArgumentException("TAIL: use tail");
-            case "AUTH", "HELLO", "MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH", "SUBSCRIBE", "PSUBSCRIBE" -> {
-                return new Reply.Failure("ERR " + word
-                        + " applies to a single connection, but this client uses several: nothing was sent");
-            }
-            default -> {
-                return calls().any(Requests.of(arguments));
+        Reply refusal = refusal(arguments);
+        if (refusal != null) {
+            return refusal;
+        }
+        byte[] frame = Requests.of(arguments);
+        return name(arguments).equals("XADD")
+                ? calls().leaderOnce(List.of(frame)).get(0)
+                : calls().any(frame);
+    }
+
+    /**
+     * Pipelines commands to the leader, and runs each at most once. Use it for commands that are not idempotent, such as
+     * XADD. A command is sent again only after NOTLEADER or NOLEADER, and never out of order.
+     *
+     * @param commands 1 to {@link #MAX_BATCH_ENTRIES} commands with short replies, each as for {@link #command(byte[][])}.
+     * @return the replies to the first commands, at least one. If there are fewer replies than commands, the leader has
+     *     changed, and the remaining commands had no effect. A command whose outcome is unknown gets the error UNCERTAIN.
+     * @throws IllegalArgumentException if the number of commands is invalid, or {@link #command(byte[][])} would not send
+     *     one of them.
+     * @throws UnavailableException if no leader was found within the timeout, or the client is closed. No command had an
+     *     effect.
+     */
+    public List<Reply> commandsOnce(List<byte[][]> commands) {
+        if (commands.isEmpty() || commands.size() > MAX_BATCH_ENTRIES) {
+            throw new IllegalArgumentException(commands.size() + " commands: must be 1 to " + MAX_BATCH_ENTRIES);
+        }
+        for (byte[][] arguments : commands) {
+            Reply.Failure refusal = refusal(arguments);
+            if (refusal != null) {
+                throw new IllegalArgumentException(refusal.message());
             }
         }
+        return calls().leaderOnce(commands.stream().map(Requests::of).toList());
+    }
+
+    /** Null if the command may be sent as it is. */
+    private static Reply.Failure refusal(byte[][] arguments) {
+        String word = name(arguments);
+        return switch (word) {
+            case "APPEND", "APPENDIF" -> throw new IllegalArgumentException(word + ": use append or appendIf");
+            case "TAIL" -> throw new IllegalArgumentException("TAIL: use tail");
+            case "AUTH", "HELLO", "MULTI", "EXEC", "DISCARD", "WATCH", "UNWATCH", "SUBSCRIBE", "PSUBSCRIBE" ->
+                new Reply.Failure("ERR " + word
+                        + " applies to a single connection, but this client uses several: nothing was sent");
+            default -> null;
+        };
+    }
+
+    private static String name(byte[][] arguments) {
+        return new String(arguments[0], StandardCharsets.UTF_8).toUpperCase(Locale.ROOT);
     }
 
     /**
