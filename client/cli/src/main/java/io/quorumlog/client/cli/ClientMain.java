@@ -220,10 +220,16 @@ public final class ClientMain {
 
     /** The words of a one-shot command; a payload of several is joined by single blanks, as the shell has cut it. */
     private static List<byte[]> joined(List<byte[]> words) {
-        int rest = words.isEmpty() ? Integer.MAX_VALUE : restOfLine(CommandRunner.command(words));
-        if (words.size() <= rest + 1L) {
-            return words;
+        int marker = StreamWrites.restMarker(words);
+        if (marker >= 0) {
+            return joined(words, marker, marker + 1);
         }
+        int rest = words.isEmpty() ? Integer.MAX_VALUE : restOfLine(CommandRunner.command(words));
+        return words.size() <= rest + 1L ? words : joined(words, rest, rest);
+    }
+
+    /** The first {@code kept} words, and then those from {@code rest} on as one. */
+    private static List<byte[]> joined(List<byte[]> words, int kept, int rest) {
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         for (int i = rest; i < words.size(); i++) {
             if (i > rest) {
@@ -231,7 +237,7 @@ public final class ClientMain {
             }
             payload.writeBytes(words.get(i));
         }
-        List<byte[]> joined = new ArrayList<>(words.subList(0, rest));
+        List<byte[]> joined = new ArrayList<>(words.subList(0, kept));
         joined.add(payload.toByteArray());
         return joined;
     }

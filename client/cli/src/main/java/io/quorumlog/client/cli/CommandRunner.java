@@ -4,6 +4,9 @@ import io.quorumlog.client.AccessException;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.resp.Reply;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -25,9 +29,13 @@ final class CommandRunner {
                     Arrays.stream(Command.values())
                             .filter(command -> command.is(CommandFlag.IN_CLI))
                             .map(Command::lowerCaseName),
-                    Stream.of("multi", "exec", "discard"))
+                    Stream.of("multi", "exec", "discard", "streams", "xadd", "xrange", "xrevrange", "xtail"))
             .distinct()
             .toList();
+
+    private static final Map<String, Command> OF_STREAMS = Arrays.stream(Command.values())
+            .filter(command -> command.is(CommandFlag.AS_IN_REDIS))
+            .collect(Collectors.toMap(Command::lowerCaseName, command -> command));
 
     static final int MAX_MEMBER_ID = 65535;
 
@@ -85,7 +93,10 @@ final class CommandRunner {
         return switch (command) {
             case "read" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
             case "tail" -> List.of(Start.SINCE, Start.LAST, "--state", SKIP_TRIMMED, "--raw", "--json");
-            case "status", "members" -> List.of("--json");
+            case "xrange" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
+            case "xrevrange" -> List.of("--raw", "--json");
+            case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
+            case "status", "members", "streams" -> List.of("--json");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };
@@ -109,6 +120,8 @@ final class CommandRunner {
         } catch (CommandFailure e) {
             abortBatch();
             throw e;
+        } catch (StreamException e) {
+            throw new CommandFailure(e.getMessage());
         }
     }
 
@@ -167,6 +180,14 @@ final class CommandRunner {
             }
             case "read" -> read(withoutFormat(words, 2), printer.as(format(words, 2)));
             case "tail" -> tail(withoutFormat(words, 1), printer.as(format(words, 1)), stop);
+            case "streams" -> {
+                List<byte[]> rest = withoutFormat(words, 1);
+                checkCount(words, rest.size() <= 2);
+                new StreamCommands(client, printer.as(format(words, 1)))
+                        .list(rest.size() == 2 ? payload(rest.get(1)) : new byte[] {'*'});
+            }
+            case "xrange", "xrevrange", "xtail" ->
+                readStream(withoutFormat(words, 2), printer.as(format(words, 2)), stop);
             case "status" -> {
                 ReplyPrinter wanted = printer.as(format(words, 1));
                 if (wanted.isJson()) {
@@ -221,7 +242,52 @@ final class CommandRunner {
                         + " --user NAME, which prompts for the password");
             case WebCommand.NAME ->
                 throw new CommandFailure("start the console from the shell: " + Options.COMMAND + " web");
-            default -> other(words, printer);
+            default -> {
+                Command known = OF_STREAMS.get(command(words));
+                if (known == null) {
+                    other(words, printer);
+                } else if (known.is(CommandFlag.LEADER_ONLY)) {
+                    printer.reply(changeStream(unescaped(words)));
+                } else {
+                    printer.reply(StreamReplies.checked(
+                            client.command(unescaped(words).toArray(new byte[0][]))));
+                }
+            }
+        }
+    }
+
+    /** The words of a stream command, in which any argument may be binary. */
+    List<byte[]> unescaped(List<byte[]> words) {
+        return words.stream().map(this::payload).toList();
+    }
+
+    private Reply changeStream(List<byte[]> words) {
+        if (isNamedWriter) {
+            throw new CommandFailure(
+                    command(words) + " can't be used with --writer, because a resumed run could repeat it");
+        }
+        boolean retries = retryUncertain && command(words).equals(StreamWrites.XADD);
+        for (int repeats = 0; ; repeats++) {
+            Reply reply = StreamWrites.send(client, List.of(words)).get(0);
+            if (!retries
+                    || !StreamWrites.isUncertain(reply)
+                    || repeats == MOST_REPEATS
+                    || Thread.currentThread().isInterrupted()) {
+                return StreamWrites.checked(words, reply);
+            }
+        }
+    }
+
+    private void readStream(List<byte[]> words, ReplyPrinter printer, BooleanSupplier stop) {
+        checkCount(words, words.size() >= 2);
+        byte[] name = payload(words.get(1));
+        List<String> arguments = texts(words.subList(2, words.size()));
+        if (command(words).equals("xtail")) {
+            boolean skips = arguments.remove(SKIP_TRIMMED);
+            new StreamTail(new StreamReader(client, name), printer, skips ? errors : null).run(arguments, stop);
+        } else {
+            new StreamCommands(client, printer)
+                    .range(name, arguments, command(words).equals("xrevrange"));
         }
     }
 
@@ -273,9 +339,13 @@ final class CommandRunner {
     }
 
     private void read(List<byte[]> words, ReplyPrinter printer) {
-        ReadCommand read = ReadCommand.parse(texts(words.subList(1, words.size())));
+        List<String> arguments = texts(words.subList(1, words.size()));
+        boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
+        ReadCommand read = ReadCommand.parse(arguments);
         if (read == null) {
             other(words, printer); // the node says what is wrong with it
+        } else if (isAll) {
+            new GlobalOrder(client, printer, read.start()).read(read.count(), read.blockMs(), read.isFresh());
         } else {
             read.run(client, printer);
         }
@@ -296,6 +366,10 @@ final class CommandRunner {
         }
         List<String> arguments = texts(rest);
         boolean isFresh = arguments.removeIf("fresh"::equalsIgnoreCase);
+        boolean isAll = arguments.removeIf(GlobalOrder.ALL::equalsIgnoreCase);
+        if (isAll && state != null) {
+            throw new CommandFailure("--state can't be combined with all; resume at the last printed index plus 1");
+        }
         Start start = Start.takeOption(arguments);
         if (start == null) {
             checkCount(words, arguments.size() == 1 || arguments.isEmpty() && state != null);
@@ -305,6 +379,10 @@ final class CommandRunner {
         }
         if (start == null) {
             throw notANumber("from", rest.get(0));
+        }
+        if (isAll) {
+            new GlobalOrder(client, printer, start).tail(skips ? errors : null, stop);
+            return;
         }
         if (isFresh) {
             client.lastFresh(); // A tail misses nothing, so only the failure without a leader is left to add.
@@ -394,7 +472,7 @@ final class CommandRunner {
         }
     }
 
-    private static long checkedNumber(String name, byte[] word) {
+    static long checkedNumber(String name, byte[] word) {
         long number = number(text(word));
         if (number < 0) {
             throw notANumber(name, word);

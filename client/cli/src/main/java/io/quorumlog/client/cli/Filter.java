@@ -4,6 +4,7 @@ import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.server.Request;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /**
  * Carries out each line of the input as a command. Results come in the lines' order.
@@ -22,6 +24,8 @@ import java.util.concurrent.ExecutionException;
  * caller's thread takes their results, and runs all other commands. Each of these begins when everything before it is
  * done, and nothing behind it begins before it is done. The client's room for appends and the queue bound what is read
  * ahead. (The roles are this way round so that the program can end while a read of the input never returns.)
+ *
+ * <p>Consecutive short xadd lines are read ahead too, and the caller's thread sends those that are waiting together.
  */
 final class Filter {
     /**
@@ -29,6 +33,12 @@ final class Filter {
      * answer each of them in time.
      */
     private static final int MOST_AHEAD = 2048;
+
+    /** The most xadd lines that are sent together, and that a failover can therefore leave uncertain. */
+    private static final int MOST_MESSAGES = 256;
+
+    /** Longer xadd lines run one at a time, which bounds the memory of those that are read ahead. */
+    private static final int SHORT_LINE_BYTES = 8 * 1024;
 
     private final QuorumLogClient client;
     private final CommandRunner runner;
@@ -47,6 +57,8 @@ final class Filter {
         final CompletableFuture<Void> done = new CompletableFuture<>();
         final String trouble;
         volatile boolean tailMustEnd;
+        boolean isMessage; // an xadd that is sent with its neighbors; its words are unescaped
+        Reply reply; // to a message, once it was sent
 
         Step(long lineNumber, List<byte[]> words, CompletableFuture<Long> append, String trouble) {
             this.lineNumber = lineNumber;
@@ -128,6 +140,8 @@ final class Filter {
             }
             if (step.append != null) {
                 printer.index(index(step.append));
+            } else if (step.isMessage) {
+                printer.reply(StreamWrites.checked(step.words, replyTo(step)));
             } else {
                 runner.atLine(step.lineNumber);
                 runner.run(step.words, printer, () -> step.tailMustEnd);
@@ -145,6 +159,21 @@ final class Filter {
             errors.line("line " + step.lineNumber + ": " + reason);
             return false;
         }
+    }
+
+    private Reply replyTo(Step message) {
+        if (message.reply == null) {
+            printer.flush();
+            List<Step> batch = Stream.concat(Stream.of(message), steps.stream().takeWhile(step -> step.isMessage))
+                    .limit(MOST_MESSAGES)
+                    .toList();
+            List<Reply> replies = StreamWrites.send(
+                    client, batch.stream().map(step -> step.words).toList());
+            for (int i = 0; i < replies.size(); i++) {
+                batch.get(i).reply = replies.get(i);
+            }
+        }
+        return message.reply;
     }
 
     private long index(CompletableFuture<Long> append) throws InterruptedException {
@@ -175,7 +204,9 @@ final class Filter {
                 if (words.isEmpty() && line != LineInput.TOO_LONG) {
                     continue;
                 }
-                finish(last);
+                if (last == null || !last.isMessage || !isMessage(line, words)) {
+                    finish(last);
+                }
                 if (!words.isEmpty() && isQuit(words)) {
                     last = null;
                     break;
@@ -233,7 +264,25 @@ final class Filter {
                 return new Step(lineNumber, null, CompletableFuture.failedFuture(e), null);
             }
         }
+        if (isMessage(line, words)) {
+            try {
+                Step step = new Step(lineNumber, runner.unescaped(words), null, null);
+                step.isMessage = true;
+                return step;
+            } catch (CommandRunner.CommandFailure e) {
+                // It fails again when its turn comes, and later lines wait for that.
+            }
+        }
         return new Step(lineNumber, words, null, null);
+    }
+
+    private boolean isMessage(byte[] line, List<byte[]> words) {
+        return pipelined
+                && !runner.isNamedWriter()
+                && !runner.isInBatch()
+                && line.length <= SHORT_LINE_BYTES
+                && !words.isEmpty()
+                && CommandRunner.command(words).equals(StreamWrites.XADD);
     }
 
     private static boolean isQuit(List<byte[]> words) {
@@ -259,6 +308,12 @@ final class Filter {
         List<byte[]> words = new ArrayList<>(request.argumentCount());
         for (int i = 0; i < request.argumentCount(); i++) {
             words.add(request.argumentBytes(i));
+        }
+        int marker = StreamWrites.restMarker(words);
+        if (marker >= 0) {
+            int value = request.argumentOffset(marker) + request.argumentLength(marker) + 1;
+            words.subList(marker, words.size()).clear();
+            words.add(Arrays.copyOfRange(line, Math.min(value, line.length), line.length));
         }
         return words;
     }

@@ -10,17 +10,34 @@ final class HelpText {
             multi                    start an atomic batch of the following appends
             exec                     append the batch, all or nothing, and print its indexes
             discard                  drop the batch
-            read FROM [count N] [block MS] [fresh] [--raw | --json]
+            read FROM [count N] [block MS] [fresh] [all] [--raw | --json]
                                      print up to N (default %d) committed entries, starting
                                      at index FROM (0: oldest entry); wait up to MS
                                      milliseconds for the first one (0: forever); FROM may
                                      also be @MS (epoch time), $ (the end), --since 10m,
-                                     --since 2026-12-24T18:00:00Z, or --last N (entries)
-            tail [FROM] [--state FILE] [--skip-trimmed] [--raw | --json]
+                                     --since 2026-12-24T18:00:00Z, or --last N (entries);
+                                     with all, also print the messages of all streams
+            tail [FROM] [all] [--state FILE] [--skip-trimmed] [--raw | --json]
                                      print entries as they are committed, starting at FROM
                                      (as for read); --state saves the position in FILE
                                      and resumes from it, overriding FROM; fails if unread
                                      entries were trimmed, unless --skip-trimmed is given
+            streams [PATTERN] [--json]
+                                     list the streams: name, length, last ID
+            xadd STREAM [maxlen N] [iflast ID] ID FIELD VALUE [FIELD VALUE ...]
+                                     add a message to a stream and print its ID; the ID *
+                                     generates one; FIELD -- TEXT takes the rest of the
+                                     line as the value
+            xrange STREAM [START END] [count N] [--raw | --json]
+                                     print the messages between two IDs (- and +: the ends);
+                                     --since 10m or --last N may replace START END
+            xrevrange STREAM [END START] [count N] [--raw | --json]
+                                     print the messages between two IDs, newest first
+            xtail STREAM [AFTER] [--skip-trimmed] [--raw | --json]
+                                     print messages as they are added, after the ID AFTER
+                                     (0: all; default $: only new ones), or from --since 10m
+                                     or --last N; fails if unread messages were trimmed or
+                                     deleted, unless --skip-trimmed is given
             last [fresh]             print the index of the last client entry, confirmed by
                                      a majority (0: none)
             status [--json]          print a node's status
@@ -69,6 +86,10 @@ final class HelpText {
             unchanged. Backslash, line feed, carriage return and tab are escaped as
             \\\\ \\n \\r \\t; other control characters and invalid UTF-8 bytes as \\xNN.
             With --escaped before the command, append accepts the same notation.
+
+            xrange and xtail print one line per message: ID, fields and values, separated
+            by tabs and escaped in the same way. With --escaped, all arguments of stream
+            commands accept that notation.
             """;
 
     private HelpText() {}

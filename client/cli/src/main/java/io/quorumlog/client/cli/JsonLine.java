@@ -4,8 +4,12 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.Member;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.StreamInfo;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -20,19 +24,70 @@ final class JsonLine {
 
     private JsonLine() {}
 
-    /** The payload is text where it is UTF-8, and Base64 under another name where it is not. */
     static byte[] entry(Entry entry) {
         return JsonText.object(json -> {
-            json.writeNumberField("index", entry.index());
-            json.writeNumberField("term", entry.term());
-            json.writeNumberField("timestamp_ms", entry.timestampMs());
-            if (PayloadText.isUtf8(entry.payload())) {
-                json.writeFieldName("payload");
-                json.writeUTF8String(entry.payload(), 0, entry.payload().length);
-            } else {
-                json.writeBinaryField("payload_base64", entry.payload());
-            }
+            place(json, entry);
+            bytes(json, "payload", entry.payload());
         });
+    }
+
+    static byte[] message(Entry entry, byte[] stream, Message message) {
+        return JsonText.object(json -> {
+            place(json, entry);
+            bytes(json, "stream", stream);
+            idAndFields(json, message);
+        });
+    }
+
+    static byte[] message(Message message) {
+        return JsonText.object(json -> idAndFields(json, message));
+    }
+
+    static byte[] stream(byte[] name, StreamInfo info) {
+        return JsonText.object(json -> {
+            bytes(json, "stream", name);
+            json.writeNumberField("length", info.length());
+            json.writeStringField("last_id", info.lastId().toString());
+        });
+    }
+
+    private static void place(JsonGenerator json, Entry entry) throws IOException {
+        json.writeNumberField("index", entry.index());
+        json.writeNumberField("term", entry.term());
+        json.writeNumberField("timestamp_ms", entry.timestampMs());
+    }
+
+    /** Text where the bytes are UTF-8, and Base64 under another name where they are not. */
+    private static void bytes(JsonGenerator json, String key, byte[] bytes) throws IOException {
+        if (PayloadText.isUtf8(bytes)) {
+            json.writeFieldName(key);
+            json.writeUTF8String(bytes, 0, bytes.length);
+        } else {
+            json.writeBinaryField(key + "_base64", bytes);
+        }
+    }
+
+    /** The fields are an object if that loses nothing, and otherwise an array of names and values in Base64. */
+    private static void idAndFields(JsonGenerator json, Message message) throws IOException {
+        json.writeStringField("id", message.id().toString());
+        List<byte[]> fields = message.fields();
+        Map<String, byte[]> byName = new LinkedHashMap<>();
+        for (int i = 0; i < fields.size(); i += 2) {
+            byName.put(new String(fields.get(i), StandardCharsets.UTF_8), fields.get(i + 1));
+        }
+        if (2 * byName.size() == fields.size() && fields.stream().allMatch(PayloadText::isUtf8)) {
+            json.writeObjectFieldStart("fields");
+            for (Map.Entry<String, byte[]> field : byName.entrySet()) {
+                bytes(json, field.getKey(), field.getValue());
+            }
+            json.writeEndObject();
+        } else {
+            json.writeArrayFieldStart("fields_base64");
+            for (byte[] word : fields) {
+                json.writeBinary(word);
+            }
+            json.writeEndArray();
+        }
     }
 
     static byte[] member(Member member) {

@@ -10,11 +10,34 @@ import java.util.List;
 final class LastEntries {
     private static final int LONGEST_RANGE = 10_000;
 
+    /** @param trimmedBefore the log's first index if the read started before it; otherwise 0. */
+    record Page(List<Long> indexes, long trimmedBefore) {}
+
+    /** Reads the indexes of the entries that count. */
+    interface Source {
+        Page read(long from, int count);
+    }
+
     private LastEntries() {}
 
     /** The index from which a read returns the last {@code count} entries; 0 if the log has fewer. */
     static long firstIndex(QuorumLogClient client, long count) {
-        long end = client.last() + 1;
+        return firstIndex(client.last() + 1, count, (from, most) -> {
+            try {
+                return new Page(
+                        client.read(from, most).stream().map(Entry::index).toList(), 0);
+            } catch (TrimmedException e) {
+                if (e.first() <= from) {
+                    throw e; // a node that contradicts itself
+                }
+                return new Page(List.of(), e.first());
+            }
+        });
+    }
+
+    /** The same for the entries of a source below {@code logEnd}. */
+    static long firstIndex(long logEnd, long count, Source source) {
+        long end = logEnd;
         if (count == 0) {
             return end;
         }
@@ -23,35 +46,32 @@ final class LastEntries {
         long length = Math.min(count, LONGEST_RANGE);
         while (end > first) {
             long begin = Math.max(first, end - length);
-            try {
-                List<Long> indexes = indexes(client, begin, end);
-                if (indexes.size() >= missing) {
-                    return indexes.get((int) (indexes.size() - missing));
-                }
+            Page range = range(source, begin, end);
+            List<Long> indexes = range.indexes();
+            if (range.trimmedBefore() > 0) {
+                first = range.trimmedBefore();
+            } else if (indexes.size() >= missing) {
+                return indexes.get((int) (indexes.size() - missing));
+            } else {
                 missing -= indexes.size();
                 end = begin;
                 length = Math.min(2 * length, LONGEST_RANGE);
-            } catch (TrimmedException e) {
-                if (e.first() <= begin) {
-                    throw e; // a node that contradicts itself
-                }
-                first = e.first();
             }
         }
         return 0;
     }
 
-    private static List<Long> indexes(QuorumLogClient client, long begin, long end) {
+    private static Page range(Source source, long begin, long end) {
         List<Long> indexes = new ArrayList<>();
         long next = begin;
         while (next < end) {
-            List<Entry> entries = client.read(next, (int) (end - next));
-            if (entries.isEmpty()) {
-                break;
+            Page page = source.read(next, (int) (end - next));
+            if (page.indexes().isEmpty()) {
+                return new Page(indexes, page.trimmedBefore());
             }
-            entries.stream().map(Entry::index).filter(index -> index < end).forEach(indexes::add);
-            next = entries.get(entries.size() - 1).index() + 1;
+            page.indexes().stream().filter(index -> index < end).forEach(indexes::add);
+            next = page.indexes().get(page.indexes().size() - 1) + 1;
         }
-        return indexes;
+        return new Page(indexes, 0);
     }
 }

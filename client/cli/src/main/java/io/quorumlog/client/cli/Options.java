@@ -157,7 +157,8 @@ record Options(
         }
         spec.addOption(OptionSpec.builder("--retry-uncertain")
                 .type(boolean.class)
-                .description("retry an append whose outcome is uncertain; the entry may then be in the log twice")
+                .description(
+                        "retry an append or xadd whose outcome is uncertain; the entry may then be in the log twice")
                 .build());
         spec.addOption(OptionSpec.builder("--writer")
                 .paramLabel("NAME")
@@ -167,12 +168,13 @@ record Options(
                 .build());
         spec.addOption(OptionSpec.builder("--raw")
                 .type(boolean.class)
-                .description("print only the payload bytes of entries")
+                .description("print only the payload bytes of entries, or the values of messages")
                 .build());
         spec.addOption(OptionSpec.builder("--json")
                 .type(boolean.class)
-                .description("print entries, members and status as JSON, one object per line; a payload that is not"
-                        + " UTF-8 is printed as payload_base64")
+                .description(
+                        "print entries, messages, streams, members and status as JSON, one object per line; a payload that is not"
+                                + " UTF-8 is printed as payload_base64")
                 .build());
         spec.addOption(OptionSpec.builder("--escaped")
                 .type(boolean.class)

@@ -3,6 +3,8 @@ package io.quorumlog.client.cli;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.Member;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -69,17 +71,67 @@ final class ReplyPrinter {
         } else if (isJson()) {
             out.bytes(JsonLine.entry(entry));
         } else {
-            String head = forPerson
-                    ? pad(entry.index() + "@" + entry.term(), 12) + Instant.ofEpochMilli(entry.timestampMs()) + "  "
-                    : entry.index() + "\t";
-            out.text(head).bytes(PayloadText.escaped(entry.payload()));
+            out.text(head(entry)).bytes(PayloadText.escaped(entry.payload()));
         }
         out.endLine();
     }
 
+    private String head(Entry entry) {
+        return forPerson
+                ? pad(entry.index() + "@" + entry.term(), 12) + Instant.ofEpochMilli(entry.timestampMs()) + "  "
+                : entry.index() + "\t";
+    }
+
+    /** A message in the global order. The entry gives its place in the log. */
+    void message(Entry entry, byte[] stream, Message message) {
+        if (isJson()) {
+            out.bytes(JsonLine.message(entry, stream, message)).endLine();
+            return;
+        }
+        if (format != Format.RAW) {
+            out.text(head(entry)).bytes(PayloadText.escaped(stream)).text(forPerson ? "  " : "\t");
+        }
+        message(message);
+    }
+
+    void message(Message message) {
+        List<byte[]> fields = message.fields();
+        if (isJson()) {
+            out.bytes(JsonLine.message(message));
+        } else if (format == Format.RAW) {
+            for (int i = 1; i < fields.size(); i += 2) {
+                out.text(i == 1 ? "" : "\t").bytes(fields.get(i));
+            }
+        } else {
+            out.text(message.id().toString());
+            for (int i = 0; i < fields.size(); i++) {
+                out.text(!forPerson ? "\t" : i % 2 == 0 ? "  " : "=").bytes(PayloadText.escaped(fields.get(i)));
+            }
+        }
+        out.endLine();
+    }
+
+    void stream(byte[] name, StreamInfo info, boolean isFirst) {
+        if (isJson()) {
+            out.bytes(JsonLine.stream(name, info)).endLine();
+        } else if (forPerson) {
+            if (isFirst) {
+                out.line(pad("stream", 32) + pad("length", 12) + "last ID");
+            }
+            out.line(pad(escaped(name), 32) + pad(Long.toString(info.length()), 12) + info.lastId());
+        } else {
+            out.line(escaped(name) + "\t" + info.length() + "\t" + info.lastId());
+        }
+    }
+
     void noEntries() {
+        none("entries");
+    }
+
+    /** Tells a person that the result is empty. */
+    void none(String what) {
         if (forPerson && !isJson()) {
-            out.line("(no entries)");
+            out.line("(no " + what + ")");
         }
     }
 

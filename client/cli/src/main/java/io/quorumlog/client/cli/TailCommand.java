@@ -77,15 +77,21 @@ final class TailCommand {
         if (first <= missed) {
             throw e; // no gap: a node that contradicts itself
         }
+        skipGap(missed, first, skips);
+        if (state != null) {
+            state.save(first - 1, 0, 0); // The gap is told once.
+        }
+        return first;
+    }
+
+    /** Reports the trimmed indexes from {@code missed} on, and returns where to continue. Throws if {@code skips} is null. */
+    static long skipGap(long missed, long first, ErrorLines skips) {
         String gap = "trimmed before they were read: entries " + missed + " to " + (first - 1) + ", " + (first - missed)
                 + " in total; ";
         if (skips == null) {
             throw new CommandRunner.CommandFailure(gap + "use --skip-trimmed to continue at " + first);
         }
         skips.line(gap + "continuing at " + first);
-        if (state != null) {
-            state.save(first - 1, 0, 0); // The gap is told once.
-        }
         return first;
     }
 

@@ -1,0 +1,93 @@
+package io.quorumlog.client.cli;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.CommandRunner.CommandFailure;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.StreamInfo;
+import io.quorumlog.client.streams.StreamNames;
+import io.quorumlog.client.streams.StreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Lists streams, and prints ranges of their messages. */
+final class StreamCommands {
+    private final QuorumLogClient client;
+    private final ReplyPrinter printer;
+    private boolean hasPrinted;
+
+    StreamCommands(QuorumLogClient client, ReplyPrinter printer) {
+        this.client = client;
+        this.printer = printer;
+    }
+
+    /** Sorts each page, so that a short list is sorted and a long one takes no memory. */
+    void list(byte[] pattern) {
+        StreamNames page = null;
+        while (page == null || !page.isLast()) {
+            page = StreamNames.scan(
+                    client, page == null ? StreamNames.START : page.next(), pattern, StreamNames.MAX_COUNT);
+            page.names().stream().sorted(Arrays::compareUnsigned).forEach(this::describe);
+            printer.flush();
+        }
+        if (!hasPrinted) {
+            printer.none("streams");
+        }
+    }
+
+    private void describe(byte[] name) {
+        StreamInfo info = new StreamReader(client, name).info();
+        if (info != null) { // It may have been deleted since the scan.
+            printer.stream(name, info, !hasPrinted);
+            hasPrinted = true;
+        }
+    }
+
+    /** @param arguments those after the name: {@code [FROM TO] [count N]} or {@code --last N}. */
+    void range(byte[] name, List<String> arguments, boolean isReversed) {
+        List<String> rest = new ArrayList<>(arguments);
+        Start start = isReversed ? null : Start.takeOption(rest);
+        long count = takeCount(rest);
+        if (!rest.isEmpty() && (rest.size() != 2 || start != null)) {
+            String command = isReversed ? "xrevrange" : "xrange";
+            throw new CommandFailure("invalid arguments for '" + command + "'; try help " + command);
+        }
+        StreamReader stream = new StreamReader(client, name);
+        Consumer<Message> print = message -> {
+            printer.message(message);
+            hasPrinted = true;
+        };
+        if (isReversed) {
+            stream.backward(rest.isEmpty() ? "+" : rest.get(0), rest.isEmpty() ? "-" : rest.get(1), count, print);
+        } else if (start == null) {
+            stream.forward(rest.isEmpty() ? "-" : rest.get(0), rest.isEmpty() ? "+" : rest.get(1), count, print);
+        } else if (start.time() != null) {
+            stream.forward(Long.toString(Math.max(0, start.time().toEpochMilli())), "+", count, print);
+        } else {
+            printLast(stream, start.lastEntries(), count, print);
+        }
+        if (!hasPrinted) {
+            printer.none("messages");
+        }
+    }
+
+    private static void printLast(StreamReader stream, long last, long count, Consumer<Message> print) {
+        StreamInfo info = stream.info();
+        StreamReader.Suffix suffix = info == null ? null : stream.last(last, info.lastId());
+        if (suffix != null && suffix.length() > 0) {
+            stream.forward("(" + suffix.after(), info.lastId().toString(), count, print);
+        }
+    }
+
+    private static long takeCount(List<String> words) {
+        int at = words.size() - 2;
+        if (at < 0 || !words.get(at).equalsIgnoreCase("count")) {
+            return Long.MAX_VALUE;
+        }
+        long count = CommandRunner.checkedNumber("count", words.get(at + 1).getBytes(StandardCharsets.UTF_8));
+        words.subList(at, at + 2).clear();
+        return count;
+    }
+}

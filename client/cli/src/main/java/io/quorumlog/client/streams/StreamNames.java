@@ -1,0 +1,38 @@
+package io.quorumlog.client.streams;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * A page of stream names, in no particular order.
+ *
+ * @param next the cursor of the next page; {@link #START} after the last one.
+ */
+public record StreamNames(List<byte[]> names, String next) {
+    public static final String START = "0";
+
+    /** The most names that a node looks at for one page. */
+    public static final int MAX_COUNT = 1000;
+
+    /** Looks at about {@code count} names, and returns those that match a glob pattern. */
+    public static StreamNames scan(QuorumLogClient client, String cursor, byte[] pattern, int count) {
+        Reply reply = client.command(
+                word("SCAN"), word(cursor), word("MATCH"), pattern, word("COUNT"), word(Integer.toString(count)));
+        List<Reply> parts = StreamReplies.array(reply, 2);
+        return new StreamNames(
+                StreamReplies.array(parts.get(1), 0).stream()
+                        .map(StreamReplies::bytes)
+                        .toList(),
+                StreamReplies.text(parts.get(0)));
+    }
+
+    public boolean isLast() {
+        return next.equals(START);
+    }
+
+    static byte[] word(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

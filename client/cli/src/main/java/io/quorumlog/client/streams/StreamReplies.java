@@ -1,0 +1,81 @@
+package io.quorumlog.client.streams;
+
+import io.quorumlog.codec.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Takes replies apart. Each method throws a {@link StreamException} for an error or an unexpected reply. */
+public final class StreamReplies {
+    private StreamReplies() {}
+
+    /** The error's text, with the cause if the node does not know the command or the option ALL. */
+    public static String explain(Reply.Failure failure) {
+        String text = failure.text();
+        boolean isOld = text.startsWith("ERR unknown command")
+                || text.startsWith("ERR unknown option 'ALL'")
+                || text.startsWith("ERR unknown option 'FRESH'")
+                || text.startsWith("ERR wrong number of arguments for 'read'");
+        return isOld ? "the node's version has no streams: upgrade all members to 0.3 or later (" + text + ")" : text;
+    }
+
+    public static Reply checked(Reply reply) {
+        if (reply instanceof Reply.Failure failure) {
+            throw new StreamException(explain(failure));
+        }
+        return reply;
+    }
+
+    public static List<Reply> array(Reply reply, int atLeast) {
+        if (checked(reply) instanceof Reply.Array array && array.values().size() >= atLeast) {
+            return array.values();
+        }
+        throw unexpected("an array");
+    }
+
+    public static byte[] bytes(Reply reply) {
+        if (checked(reply) instanceof Reply.Bulk bulk) {
+            return bulk.bytes();
+        }
+        throw unexpected("a bulk string");
+    }
+
+    public static long number(Reply reply) {
+        if (checked(reply) instanceof Reply.Number number) {
+            return number.value();
+        }
+        throw unexpected("an integer");
+    }
+
+    static String text(Reply reply) {
+        return new String(bytes(reply), StandardCharsets.UTF_8);
+    }
+
+    static MessageId id(Reply reply) {
+        MessageId id = MessageId.parse(text(reply));
+        if (id == null) {
+            throw unexpected("a message ID");
+        }
+        return id;
+    }
+
+    static List<Message> messages(Reply reply) {
+        return array(reply, 0).stream()
+                .map(message -> array(message, 2))
+                .map(parts -> Message.of(parts.get(0), parts.get(1)))
+                .toList();
+    }
+
+    /** A value in an array of keys and values. */
+    static Reply value(List<Reply> map, String key) {
+        for (int i = 0; i + 1 < map.size(); i += 2) {
+            if (text(map.get(i)).equals(key)) {
+                return map.get(i + 1);
+            }
+        }
+        throw unexpected("the key " + key);
+    }
+
+    static StreamException unexpected(String expected) {
+        return new StreamException("unexpected reply from a node: expected " + expected);
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorumlog.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The CLI's stream commands on a real cluster. */
+@Tag("slow")
+final class StreamCliIT {
+    private static final int MANY = 150; // several pages
+
+    @RegisterExtension
+    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+
+    private ClientProcess cli(final String name, final String... arguments) {
+        final List<String> all = new ArrayList<>(
+                List.of("--servers", cluster.servers(), "--timeout", "" + ProcessCluster.PATIENCE.toSeconds()));
+        all.addAll(List.of(arguments));
+        return new ClientProcess(
+                name, Version.TODAY.script("client", all), cluster.directory().resolve(name));
+    }
+
+    @Test
+    void streamsAreWrittenReadAndFollowedThroughAFailover() {
+        cluster.startAll();
+        cluster.awaitLevel(5);
+        try (ClientProcess shell = cli("shell", "--escaped");
+                ClientProcess tail = cli("tail", "xtail", "a", "0");
+                ClientProcess all = cli("all", "tail", "0", "all", "--raw")) {
+            final List<String> expected = new ArrayList<>();
+            final List<String> messages = new ArrayList<>();
+            final List<String> values = new ArrayList<>();
+            for (int i = 1; i <= MANY; i++) {
+                if (i == MANY / 2) {
+                    shell.awaitLine(i - 1);
+                    tail.awaitLine(i - 1);
+                    all.awaitLine(i - 1);
+                    cluster.kill(cluster.awaitLeader());
+                    cluster.awaitLeader();
+                }
+                shell.type("xadd a " + i + " n -- value " + i);
+                expected.add(i + "-0");
+                messages.add(i + "-0\tn\tvalue " + i);
+                values.add("value " + i);
+            }
+            final List<List<String>> dialog = List.of(
+                    List.of("xadd b\\xff iflast 0 7 k \\x00 k \\t", "7-0"),
+                    List.of("streams", "a\t150\t150-0", "b\\xff\t1\t7-0"),
+                    List.of("streams a* --json", "{\"stream\":\"a\",\"length\":150,\"last_id\":\"150-0\"}"),
+                    List.of("xrange b\\xff", "7-0\tk\t\\x00\tk\t\\t"),
+                    List.of(
+                            "xrange b\\xff --json",
+                            "{\"id\":\"7-0\",\"fields_base64\":[\"aw==\",\"AA==\",\"aw==\",\"CQ==\"]}"),
+                    List.of("xrange a (4 9 count 1 --json", "{\"id\":\"5-0\",\"fields\":{\"n\":\"value 5\"}}"),
+                    List.of("xrange a --last 2 --raw", "value 149", "value 150"),
+                    List.of("xrevrange a count 2 --raw", "value 150", "value 149"),
+                    List.of("xtail a --last 1 --raw", "value 150"),
+                    List.of("xtail a 149 --raw", "value 150"),
+                    List.of("read --last 2 count 1 all --raw", "value 150"),
+                    List.of("xrange missing"),
+                    List.of("xlen a", "150"));
+            for (final List<String> step : dialog) {
+                shell.type(step.get(0));
+                expected.addAll(step.subList(1, step.size()));
+            }
+            shell.type("xrange a");
+            expected.addAll(messages);
+            shell.end();
+
+            assertEquals(expected, shell.lines());
+            tail.awaitLine(MANY);
+            assertEquals(messages, tail.lines());
+            values.add("\0\t\t");
+            all.awaitLine(MANY + 1);
+            assertEquals(values, all.lines());
+        }
+    }
+}
