@@ -55,14 +55,50 @@ interface FiguresEvent {
     members: Record<string, {flush?: Percentiles; acknowledge?: Percentiles}>;
 }
 
-interface Entry {
+interface Bytes {
+    /** The whole length. */
+    bytes: number;
+    /** Base64 of the first bytes: 4 KiB of an entry, and 512 of a field. A stream's name is always whole. */
+    payload: string;
+}
+
+interface Entry extends Bytes {
     index: number;
     term: number;
     at: number;
-    /** Length of the whole payload. */
-    bytes: number;
-    /** Base64 of the payload's first 4 KiB. */
-    payload: string;
+}
+
+interface Stream {
+    name: Bytes;
+    length: number;
+    lastId: string;
+}
+
+interface StreamPage {
+    /** The number of all streams, whatever the filter. */
+    total: number;
+    /** The cursor of the next page; null on the last one. */
+    next: string | null;
+    streams: Stream[];
+}
+
+interface Message {
+    id: string;
+    /** Names and values in turn. */
+    fields: Bytes[];
+    /** How many fields are left out. */
+    moreFields: number;
+}
+
+interface MessagePage {
+    /** Newest first. */
+    messages: Message[];
+    hasOlder: boolean;
+}
+
+/** Why the cluster can't answer now. */
+interface Problem {
+    problem: string;
 }
 
 /** Indexes, the last one included. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {load} from './page.js';
 
-const {cutBytes, shown} = await load('payload.js');
+const {cutBytes, shown, shownName} = await load('payload.js');
 
 const entry = (bytes, length = bytes.length) => ({index: 1, term: 1, at: 0, bytes: length, payload: Buffer.from(bytes).toString('base64')});
 const text = value => entry(new TextEncoder().encode(value));
@@ -29,4 +29,10 @@ test('JSON is indented as text, so that its numbers stay as they were written', 
     assert.equal(shown(text('{"a":90071992547409931234,"b":[1,{}],"c":"{,\\"x\\":"}'), 'json'),
         '{\n  "a": 90071992547409931234,\n  "b": [\n    1,\n    {}\n  ],\n  "c": "{,\\"x\\":"\n}');
     assert.equal(shown(text('no JSON: a, b'), 'json'), 'no JSON: a, b');
+});
+
+test('the name of a stream is always visible, on one line', () => {
+    assert.equal(shownName(text('a\nb')), 'a\\u000ab');
+    assert.equal(shownName(text('  ')), '20 20');
+    assert.equal(shownName(text('')), '(empty name)');
 });

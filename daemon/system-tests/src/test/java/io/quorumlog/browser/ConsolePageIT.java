@@ -15,6 +15,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.ScreenshotAnimations;
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
 import java.lang.annotation.Retention;
@@ -322,6 +323,48 @@ final class ConsolePageIT {
                                 + " Object.defineProperty(document, 'hidden', {value: hidden, configurable: true});"
                                 + " document.dispatchEvent(new Event('visibilitychange')); }",
                         isHidden);
+    }
+
+    // Streams.
+
+    @Test
+    @OpensItsOwnPage
+    void streamsAndTheirMessagesAreShownAsText() {
+        final String hostile = "<img src=x onerror=alert(1)>\u202e" + "w".repeat(200);
+        ProcessCluster.untilTrue("streams", () -> client.command("DBSIZE") instanceof Reply.Number);
+        try {
+            for (int i = 1; i <= 12; i++) {
+                client.command("XADD", "orders-" + i, "1", "n", "first");
+                client.command("XADD", hostile, Integer.toString(i), "<b>", "<script>alert(" + i + ")</script>");
+            }
+            open(new Browser.NewContextOptions().setViewportSize(390, 844), JUDGE);
+            page.locator("#streams").scrollIntoViewIfNeeded();
+            final Locator streams = page.locator("#stream-list li");
+            assertThat(streams).hasCount(10);
+            assertThat(page.locator("#streams-total")).hasText("13");
+            button("More streams").click();
+            assertThat(streams).hasCount(3);
+
+            page.getByLabel("Filter streams by name").fill("<img");
+            assertThat(streams).hasCount(1);
+            assertThat(streams).containsText("<img src=x onerror=alert(1)>\\u202ewww");
+            streams.locator("button").click();
+            final Locator messages = page.locator("#message-list li");
+            assertThat(messages.first()).hasText("12-0<b> <script>alert(12)</script>");
+            client.command(
+                    bytes("XADD"), bytes(hostile), bytes("13"), new byte[] {(byte) 0xff, 0}, bytes("x".repeat(600)));
+            assertThat(messages.first()).hasText("13-0ff 00 " + "x".repeat(512) + " and 88 more bytes");
+            button("13-0").click();
+            assertFits("streams");
+            assertEquals(List.of(), judged("{}"));
+            picture("phone-streams.png");
+            button("Older messages").click();
+            assertThat(messages).hasCount(3);
+            assertThat(page.locator("#streams img, #streams script, #streams b"))
+                    .hasCount(0);
+        } finally {
+            client.command("FLUSHALL"); // Other tests count the page's controls.
+        }
     }
 
     // For everybody.

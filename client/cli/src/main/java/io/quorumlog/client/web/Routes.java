@@ -31,6 +31,7 @@ final class Routes {
     private final HistoryEvent history;
     private final DemoCluster demo;
     private final EntryPages pages;
+    private final StreamPages streamPages;
     private final Semaphore streams = new Semaphore(MOST_STREAMS);
 
     /** @param demo null if there is none. */
@@ -49,6 +50,7 @@ final class Routes {
         this.history = new HistoryEvent(cluster);
         this.demo = demo;
         this.pages = new EntryPages(client);
+        this.streamPages = new StreamPages(client);
     }
 
     void serve(Request request) throws IOException {
@@ -72,6 +74,8 @@ final class Routes {
             case "GET /events" -> events(request);
             case "GET /entries" -> entries(request);
             case "GET /search" -> search(request);
+            case "GET /streams" -> streamPages.streams(request);
+            case "GET /messages" -> streamPages.messages(request);
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

@@ -13,6 +13,7 @@ import {Player} from './player.js';
 import {Ring} from './ring.js';
 import {memberView} from './ring-view.js';
 import {Story} from './story.js';
+import {Streams} from './streams.js';
 
 /** @typedef {import('./election.js').Election} Election */
 
@@ -56,6 +57,7 @@ export class Page {
         this.#members = new Members(source);
         this.#story = new Story(() => this.#watch(), (id, verb) => this.#members.act(id, verb));
         this.#curves = new Curves(number => this.#watch(number));
+        new Streams(source);
         setInterval(() => this.#batches(), BATCHES_MS);
         source.listen({
             hello: event => this.#onHello(event), broken: reason => this.#onBroken(reason), cluster: event => this.#onCluster(event),

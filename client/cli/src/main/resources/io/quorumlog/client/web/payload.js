@@ -4,7 +4,7 @@
 // eslint-disable-next-line no-control-regex
 const UNSEEN = /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]/g;
 
-/** @param {Entry} entry */
+/** @param {Bytes} entry */
 const bytesOf = entry => Uint8Array.from(atob(entry.payload), c => c.charCodeAt(0));
 
 /**
@@ -69,9 +69,9 @@ function indented(text) {
 }
 
 /**
- * What is shown of an entry.
+ * What is shown of a payload, a name or a value.
  *
- * @param {Entry} entry
+ * @param {Bytes} entry
  * @param {string} format text, json or hex
  */
 export function shown(entry, format) {
@@ -86,6 +86,16 @@ export function shown(entry, format) {
 /**
  * How many bytes are not shown.
  *
- * @param {Entry} entry
+ * @param {Bytes} entry
  */
 export const cutBytes = entry => entry.bytes - Math.floor(entry.payload.length / 4) * 3 + (/=*$/.exec(entry.payload)?.[0].length ?? 0);
+
+/**
+ * A stream's name on one line. One that would be invisible is shown in hexadecimal.
+ *
+ * @param {Bytes} name
+ */
+export function shownName(name) {
+    const text = shown(name, 'text').replaceAll('\n', '\\u000a');
+    return text.trim() ? text : shown(name, 'hex') || '(empty name)';
+}

@@ -210,6 +210,42 @@ export class Source {
     }
 
     /**
+     * A page of the streams whose names contain a text.
+     *
+     * @param {string} cursor
+     * @param {string} text
+     * @returns {Promise<StreamPage | Problem>}
+     */
+    streams(cursor, text) {
+        return this.#poll(`streams?${new URLSearchParams({cursor, text})}`);
+    }
+
+    /**
+     * A page of a stream's messages.
+     *
+     * @param {Bytes} name
+     * @param {string | null} before an ID, or null for the newest
+     * @returns {Promise<MessagePage | Problem>}
+     */
+    messages(name, before) {
+        return this.#poll(`messages?${new URLSearchParams({stream: name.payload, ...before ? {before} : {}})}`);
+    }
+
+    /** @param {string} path */
+    async #poll(path) {
+        if (this.#broken !== null) {
+            return {problem: this.#broken || 'the console has stopped'};
+        }
+        try {
+            const response = await this.#ask(path);
+            const answer = await response.json();
+            return response.ok ? answer : {problem: answer.text};
+        } catch {
+            return {problem: 'the request to the console failed'};
+        }
+    }
+
+    /**
      * Searches for a text, the newest entry first.
      *
      * @param {string} text

@@ -1,0 +1,132 @@
+package io.quorumlog.client.web;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.fake.FakeNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The console's list of streams, against a scripted node. */
+@Timeout(90)
+class StreamPagesTest {
+    private static final int STREAMS = 100_000;
+    private static final Pattern NAME = Pattern.compile("\"payload\":\"([^\"]*)\"");
+    private static final Pattern NEXT = Pattern.compile("\"next\":\"(\\d+)\"");
+
+    private final FakeNode node = new FakeNode();
+    private final QuorumLogClient client = QuorumLogClient.builder()
+            .servers(node.address())
+            .timeout(Duration.ofSeconds(60))
+            .build();
+    private final WebConsole console;
+
+    StreamPagesTest() throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        console = new WebConsole(
+                new WebConsole.Settings(address, List.of(), List.of(node.address()), Access.ANONYMOUS, null), client);
+    }
+
+    @AfterEach
+    void closeAll() {
+        console.close();
+        client.close();
+        node.close();
+    }
+
+    private static String bulk(String text) {
+        return "$" + text.length() + "\r\n" + text + "\r\n";
+    }
+
+    /** The streams s0 to s99999. The cursor is a position. */
+    private void haveManyStreams() {
+        node.script((words, session) -> {
+            switch (words.get(0)) {
+                case "DBSIZE" -> session.reply(":" + STREAMS + "\r\n");
+                case "XINFO" ->
+                    session.reply("*6\r\n" + bulk("length") + ":1\r\n" + bulk("last-generated-id") + bulk("1-0")
+                            + bulk("entries-added") + ":1\r\n");
+                case "SCAN" -> {
+                    int from = Integer.parseInt(words.get(1));
+                    int end = Math.min(STREAMS, from + Integer.parseInt(words.get(5)));
+                    String text = words.get(3).substring(1, words.get(3).length() - 1);
+                    List<String> names = IntStream.range(from, end)
+                            .mapToObj(i -> "s" + i)
+                            .filter(name -> name.contains(text))
+                            .toList();
+                    session.reply("*2\r\n" + bulk(Integer.toString(end % STREAMS)) + "*" + names.size() + "\r\n"
+                            + names.stream().map(StreamPagesTest::bulk).collect(Collectors.joining()));
+                }
+                default -> {
+                    return false;
+                }
+            }
+            return true;
+        });
+    }
+
+    private String get(String path) throws IOException {
+        Browser.Answer answer = new Browser(console.port()).get(path);
+        assertEquals(200, answer.status(), answer.body());
+        return answer.body();
+    }
+
+    private static List<String> names(String page) {
+        return NAME.matcher(page)
+                .results()
+                .map(name -> new String(Base64.getDecoder().decode(name.group(1)), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    @Test
+    void pagesOfASearchAreShortAndMissNothing() throws IOException {
+        haveManyStreams();
+        List<String> found = new ArrayList<>();
+        for (String cursor = "0"; cursor != null; ) {
+            String page = get("/streams?text=s987&cursor=" + cursor);
+            assertTrue(names(page).size() <= StreamPages.LENGTH, page);
+            found.addAll(names(page));
+            Matcher next = NEXT.matcher(page);
+            cursor = next.find() ? next.group(1) : null;
+        }
+
+        assertEquals(
+                IntStream.range(0, STREAMS)
+                        .mapToObj(i -> "s" + i)
+                        .filter(name -> name.startsWith("s987"))
+                        .sorted()
+                        .toList(),
+                found.stream().sorted().toList());
+    }
+
+    @Test
+    void filterIsNotAPattern() throws IOException {
+        haveManyStreams();
+
+        assertEquals("{\"total\":100000,\"next\":null,\"streams\":[]}", get("/streams?text=%5Ba*%5C"));
+        assertTrue(node.received().contains("SCAN 0 MATCH *\\[a\\*\\\\* COUNT 10"));
+    }
+
+    @Test
+    void nodeWithoutStreamsIsAStateAndBadInputIsRefused() throws IOException {
+        assertTrue(get("/streams").startsWith("{\"problem\":\"the node's version has no streams"));
+        for (String path : List.of("/streams?cursor=x", "/messages?stream=!", "/messages?stream=&before=x")) {
+            assertEquals(400, new Browser(console.port()).get(path).status(), path);
+        }
+    }
+}
