@@ -432,8 +432,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public ReplicaFigures figures() {
-        return measures.stats(
-                commands.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions.errorsTotal());
+        return measures.stats(commands.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions);
     }
 
     @Override

@@ -71,6 +71,10 @@ public final class Streams {
         return rows.count(StreamRow.TYPE);
     }
 
+    public long tableBytes() {
+        return rows.bytes();
+    }
+
     public long maxTableBytes() {
         return table.limits().tableBytes();
     }
