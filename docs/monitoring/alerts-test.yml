@@ -472,3 +472,29 @@ tests:
               job: quorumlog
             exp_annotations:
               summary: node3:7500 is not responding
+
+  - name: The table fills on node 1, and streams are deleted; node 2 has a higher limit
+    interval: 1m
+    input_series:
+      - series: quorumlog_table_bytes{job="quorumlog", instance="node1:7500"}
+        values: "750x9 800x9 100x4"
+      - series: quorumlog_table_limit_bytes{job="quorumlog", instance="node1:7500"}
+        values: "1000x24"
+      - series: quorumlog_table_bytes{job="quorumlog", instance="node2:7500"}
+        values: "750x9 800x9 100x4"
+      - series: quorumlog_table_limit_bytes{job="quorumlog", instance="node2:7500"}
+        values: "2000x24"
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: QuorumlogTableNearlyFull
+      - eval_time: 16m
+        alertname: QuorumlogTableNearlyFull
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              instance: node1:7500
+              job: quorumlog
+            exp_annotations:
+              summary: Streams use 80% of table-bytes on node1:7500
+      - eval_time: 21m
+        alertname: QuorumlogTableNearlyFull

@@ -133,6 +133,15 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full or will fill within four hours; a full disk stops the node"
 
+      - alert: QuorumlogTableNearlyFull
+        # New streams are refused at 87.5%.
+        expr: quorumlog_table_bytes / quorumlog_table_limit_bytes > 0.75
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Streams use {{ $value | humanizePercentage }} of table-bytes on {{ $labels.instance }}"
+
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.
         expr: |

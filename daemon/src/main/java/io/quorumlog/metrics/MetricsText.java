@@ -73,6 +73,7 @@ public final class MetricsText {
         election(replica, status);
         log(status);
         retention(replica, status);
+        streams(replica, status.table());
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single(
@@ -80,6 +81,7 @@ public final class MetricsText {
                 GAUGE,
                 "Clients that are paused because memory is low or they have too many requests in flight.",
                 loop.clientsHeldBack());
+        single("clients_blocked", GAUGE, "Clients that wait in a read with BLOCK.", replica.blockedClients());
         members(status);
         metric(
                 "commit_duration_seconds",
@@ -153,9 +155,19 @@ public final class MetricsText {
                 status.retained().agreed().freeBytes());
     }
 
+    private void streams(final ReplicaFigures replica, final NodeStatus.Table table) {
+        single("table_ready", GAUGE, "1 if the table is loaded; stream commands wait for it.", table.isReady() ? 1 : 0);
+        if (table.isReady()) {
+            single("streams", GAUGE, "Streams that exist.", table.streams());
+            single("table_bytes", GAUGE, "Size of the table, which holds streams and writers.", table.bytes());
+        }
+        single("table_limit_bytes", GAUGE, "This node's table-bytes setting.", table.limitBytes());
+        single("stream_messages_added_total", COUNTER, "Acknowledged XADD requests.", replica.messagesTotal());
+    }
+
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
-        single("appends_total", COUNTER, "Acknowledged appends.", status.appendsTotal());
-        single("reads_total", COUNTER, "READ, TAIL and LAST requests.", status.readsTotal());
+        single("appends_total", COUNTER, "Acknowledged appends, including messages of streams.", status.appendsTotal());
+        single("reads_total", COUNTER, "READ, TAIL and LAST requests, and reads of streams.", status.readsTotal());
         metric("errors_total", COUNTER, "Error replies, by error code.");
         final List<String> codes = ErrorCounts.CODES;
         for (int i = 0; i < codes.size(); i++) {

@@ -11,6 +11,8 @@ import io.quorumlog.status.NodeStatus;
  * @param trims that deleted client entries, in the order of {@link TrimCause}
  * @param leaderChangesTotal how often another member than the last one was seen to lead
  * @param errors replies with an error, by the place of their code in {@code ErrorCounts.CODES}
+ * @param messagesTotal acknowledged messages of streams
+ * @param blockedClients clients that wait in a read with BLOCK
  * @param commits how long this member's entries took to be committed while it led
  * @param acknowledgements the same until they were durable on each member, in the order of {@link NodeStatus#members}
  */
@@ -21,5 +23,7 @@ public record ReplicaFigures(
         long[] trims,
         long leaderChangesTotal,
         long[] errors,
+        long messagesTotal,
+        long blockedClients,
         Histogram.Copy commits,
         Histogram.Copy[] acknowledgements) {}

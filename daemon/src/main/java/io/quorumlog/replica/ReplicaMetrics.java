@@ -5,6 +5,7 @@ import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
 
 /** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */
@@ -47,15 +48,17 @@ final class ReplicaMetrics {
         }
     }
 
-    /** @param errors counts of error replies */
-    ReplicaFigures stats(final NodeStatus status, final boolean isCaughtUp, final long[] trims, final long[] errors) {
+    ReplicaFigures stats(
+            final NodeStatus status, final boolean isCaughtUp, final long[] trims, final Sessions sessions) {
         return new ReplicaFigures(
                 status,
                 raft.isBlank(),
                 isCaughtUp,
                 trims,
                 leaderChangesTotal,
-                errors,
+                sessions.errorsTotal(),
+                sessions.messagesTotal(),
+                sessions.blockedCount(),
                 times.commits(),
                 times.acknowledgements());
     }

@@ -14,6 +14,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +89,7 @@ final class ReplicaStatus {
                 node.committedClientIndex(),
                 log.bytes(),
                 retained(nowNs),
+                table(node.streams()),
                 surroundings.clientConnections(),
                 sessions.appendsTotal(),
                 sessions.readsTotal(),
@@ -154,6 +156,12 @@ final class ReplicaStatus {
                 log.hasTrimmedEntries() || disk.isDeleting(),
                 disk.freeBytes(),
                 keptFor(nowNs));
+    }
+
+    private static NodeStatus.Table table(final Streams streams) {
+        return streams.isReady()
+                ? new NodeStatus.Table(streams.count(), streams.tableBytes(), streams.maxTableBytes())
+                : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.maxTableBytes());
     }
 
     private String keptFor(final long nowNs) {

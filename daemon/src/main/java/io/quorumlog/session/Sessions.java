@@ -157,6 +157,20 @@ public final class Sessions {
         return node.traffic().appends();
     }
 
+    /** The messages of streams among them. */
+    public long messagesTotal() {
+        return node.traffic().messages();
+    }
+
+    /** Sessions that wait in a read with BLOCK. */
+    public int blockedCount() {
+        int count = 0;
+        for (int i = 0; i < waitingCount; i++) {
+            count += waiting[i].onlyAwaitsEnd() ? 1 : 0;
+        }
+        return count;
+    }
+
     /** READ, TAIL and LAST requests taken, since the node started. */
     public long readsTotal() {
         return node.traffic().reads();

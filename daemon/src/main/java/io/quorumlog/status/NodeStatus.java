@@ -30,6 +30,7 @@ public record NodeStatus(
         long lastClientIndex,
         long logBytes,
         Retained retained,
+        Table table,
         long clientConnections,
         long appendsTotal,
         long readsTotal,
@@ -95,6 +96,19 @@ public record NodeStatus(
             boolean hasTrimmedData,
             long diskFreeBytes,
             String keptFor) {}
+
+    /**
+     * The replicated table, including uncommitted changes.
+     *
+     * @param streams {@link #UNKNOWN} while the table is not ready
+     * @param bytes the size of its rows; {@link #UNKNOWN} while it is not ready
+     * @param limitBytes this node's {@code table-bytes}
+     */
+    public record Table(long streams, long bytes, long limitBytes) {
+        public boolean isReady() {
+            return streams != UNKNOWN;
+        }
+    }
 
     /** The retention limits in effect; 0 where a setting deletes nothing. */
     public record Limits(long bytes, long ms, long freeBytes) {}

@@ -51,6 +51,21 @@ class MetricsTextTest {
     }
 
     @Test
+    void sizesOfATableAreLeftOutWhileItLoads() {
+        final Map<String, String> loaded = samples(text("leader", 3));
+        final Map<String, String> loading = samples(text("follower", 3));
+
+        assertEquals("1", loaded.get("quorumlog_table_ready"));
+        assertEquals("12", loaded.get("quorumlog_streams"));
+        assertEquals("1300", loaded.get("quorumlog_table_bytes"));
+        assertEquals("15", loaded.get("quorumlog_stream_messages_added_total"));
+        assertEquals("16", loaded.get("quorumlog_clients_blocked"));
+        assertEquals("0", loading.get("quorumlog_table_ready"));
+        assertEquals("14000", loading.get("quorumlog_table_limit_bytes"));
+        assertFalse(loading.containsKey("quorumlog_streams") || loading.containsKey("quorumlog_table_bytes"));
+    }
+
+    @Test
     void whatOnlyALeaderKnowsIsLeftOutElsewhere() {
         final Map<String, String> samples = samples(text("follower", 3));
 
@@ -145,6 +160,9 @@ class MetricsTextTest {
                 1,
                 new NodeStatus.Retained(
                         5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
+                role.equals("leader")
+                        ? new NodeStatus.Table(12, 1300, 14_000)
+                        : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, 14_000),
                 2,
                 3,
                 4,
@@ -157,7 +175,16 @@ class MetricsTextTest {
         final Histogram.Copy[] acknowledgements =
                 IntStream.range(0, members).mapToObj(MetricsTextTest::times).toArray(Histogram.Copy[]::new);
         final ReplicaFigures replica = new ReplicaFigures(
-                status, false, true, new long[TrimCause.values().length], 2, errors, times(4), acknowledgements);
+                status,
+                false,
+                true,
+                new long[TrimCause.values().length],
+                2,
+                errors,
+                15,
+                16,
+                times(4),
+                acknowledgements);
         return new String(
                 MetricsText.of(new NodeFigures(
                         1,

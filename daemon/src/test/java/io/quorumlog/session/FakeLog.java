@@ -429,6 +429,7 @@ class FakeLog implements ReplicatedLog {
                 1_234,
                 new NodeStatus.Retained(
                         5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
+                new NodeStatus.Table(12, 1300, 14_000),
                 7,
                 8,
                 9,

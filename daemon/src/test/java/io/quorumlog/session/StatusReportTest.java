@@ -44,6 +44,9 @@ class StatusReportTest {
             effective_retain_ms:0
             effective_retain_free_bytes:8
             trimmed_data_on_disk:yes
+            streams:12
+            table_bytes:1300
+            table_limit_bytes:14000
             """;
     private static final String TRAFFIC = """
             # Traffic

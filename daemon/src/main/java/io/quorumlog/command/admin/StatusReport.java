@@ -124,6 +124,9 @@ final class StatusReport {
         key("effective_retain_ms").append(retained.agreed().ms());
         key("effective_retain_free_bytes").append(retained.agreed().freeBytes());
         key("trimmed_data_on_disk").append(retained.hasTrimmedData() ? "yes" : "no");
+        key("streams").append(known(status.table().streams()));
+        key("table_bytes").append(known(status.table().bytes()));
+        key("table_limit_bytes").append(status.table().limitBytes());
     }
 
     private void traffic() {

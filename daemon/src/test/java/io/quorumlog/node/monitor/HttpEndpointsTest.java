@@ -62,6 +62,7 @@ class HttpEndpointsTest {
                 2,
                 1,
                 null,
+                null,
                 0,
                 0,
                 0,
@@ -70,7 +71,9 @@ class HttpEndpointsTest {
                 0,
                 List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0)));
         final Figures figures = new Figures(
-                new ReplicaFigures(status, isBlank, isCaughtUp, new long[0], 0, new long[0], null, null), null, 0);
+                new ReplicaFigures(status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, null, null),
+                null,
+                0);
 
         final HttpPort.Reply reply = new HttpEndpoints(null, ELECTION_TIMEOUT_MS).ready(figures);
 
