@@ -61,6 +61,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                 line(output, "data-dir", dataDir.toString());
                 if (!survey.isEmpty()) {
                     describe(output, survey, directory, repair != null);
+                    StreamSurvey.report(survey, output);
                 }
                 if (repair != null) {
                     line(

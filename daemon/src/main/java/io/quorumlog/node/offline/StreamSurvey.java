@@ -1,0 +1,97 @@
+package io.quorumlog.node.offline;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.StorageException;
+import io.quorumlog.log.recovery.LogSurvey;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.StreamAudit;
+import io.quorumlog.stream.StreamRow;
+import io.quorumlog.table.TableReplay;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The part of {@code --verify} that counts and checks streams. */
+public final class StreamSurvey {
+    /** The audit keeps one bit per entry, and must leave room for the table. */
+    private static final long MAX_ENTRIES =
+            Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory());
+
+    private final LogSurvey log;
+    private final long firstIndex;
+    private final TableReplay table;
+    private final StreamAudit audit;
+    private long messages;
+    private long nodes;
+
+    private StreamSurvey(final LogSurvey log) {
+        this.log = log;
+        firstIndex = log.files().get(0).firstIndex();
+        table = new TableReplay(firstIndex);
+        audit = new StreamAudit(firstIndex);
+    }
+
+    /**
+     * Prints nothing for a log without streams.
+     *
+     * @param log a log that is neither empty nor damaged
+     * @throws StorageException if the streams are inconsistent
+     */
+    public static void report(final LogSurvey log, final Writer output) throws IOException {
+        try {
+            if (Math.max(log.level(), log.format()) >= Level.STREAMS) {
+                new StreamSurvey(log).report(output);
+            }
+        } catch (final Invariant.Violation e) {
+            throw new StorageException("the streams in this log are inconsistent, although every checksum is right: "
+                    + e.getMessage() + "; keep a copy of the directory, and report this as a bug");
+        }
+    }
+
+    private void report(final Writer output) throws IOException {
+        visit(firstIndex, log.lastIndex(), entry -> {
+            messages += entry.kind() == RecordKind.MESSAGE ? 1 : 0;
+            nodes += entry.kind() == RecordKind.NODE ? 1 : 0;
+            audit.checkStructure(entry);
+            table.apply(entry);
+        });
+        final int streams = table.rows().count(StreamRow.TYPE);
+        if (messages + nodes + streams == 0) {
+            return;
+        }
+        OfflineTask.line(output, "stream entries", messages + " messages, " + nodes + " index nodes");
+        final String summary;
+        if (!table.isReady()) {
+            summary = "not checked: this member has yet to receive a whole checkpoint";
+        } else if (log.lastIndex() - firstIndex >= MAX_ENTRIES) {
+            summary = streams + ", whose pointers were not checked: the log has too many entries for this heap";
+        } else {
+            summary = streams + ", with " + followPointers() + " live messages, all found";
+        }
+        OfflineTask.line(output, "streams", summary);
+    }
+
+    private long followPointers() {
+        audit.start(table.rows(), log.lastIndex());
+        final List<LogSurvey.FileContents> files = log.files();
+        for (int i = files.size() - 1; i >= 0; i--) {
+            final LogSurvey.FileContents file = files.get(i);
+            // Each pass descends one level of the nodes in this file.
+            while (audit.wants(file.firstIndex(), file.lastIndex())) {
+                visit(file.firstIndex(), file.lastIndex(), audit::offer);
+            }
+        }
+        return audit.finish();
+    }
+
+    private void visit(final long from, final long to, final Consumer<LogRecord> visitor) {
+        log.visitEntries(from, to, (entry, superseded) -> {
+            if (!superseded) {
+                visitor.accept(entry);
+            }
+        });
+    }
+}
