@@ -101,7 +101,7 @@ public final class StreamAudit {
                     list.addEncoded(input.wrap(levelRow.buffer(), levelRow.valueOffset(), levelRow.valueLength()));
                 }
             }
-            list.addAll(stream.newest);
+            list.addAll(stream.newest.list());
             checkList(lastIndex + 1);
             check(
                     list.total() - stream.trimmed == stream.length,

@@ -10,7 +10,7 @@ import io.quorumlog.codec.record.TableEntry;
 /** Builds the rows of a {@link ReplicatedTable} from one pass over a stopped node's log, without opening it for writing. */
 public final class TableReplay {
     private final long firstIndex;
-    private final RowMap rows = new RowMap();
+    private final RowMap rows = new RowMap(new NativeMemory(bytes -> {}));
     private final TableEntry effects = new TableEntry();
     private long neededFrom;
 
