@@ -19,7 +19,12 @@ record StreamLoad(
     static final List<StreamLoad> ALL = List.of(
             new StreamLoad("few", "XADD to 4 streams, 8 clients with 128 each", "-c 8 -P 128 -r 4", XADD, 0, false),
             new StreamLoad(
-                    "many", "XADD to 100,000 streams, 8 clients with 128 each", "-c 8 -P 128 -r 100000", XADD, 0, false),
+                    "many",
+                    "XADD to 100,000 streams, 8 clients with 128 each",
+                    "-c 8 -P 128 -r 100000",
+                    XADD,
+                    0,
+                    false),
             new StreamLoad("50", "XADD to 4 streams, 50 clients with one each", "-c 50 -r 4", XADD, 0, true),
             new StreamLoad(
                     "range",

@@ -1,10 +1,10 @@
 package io.quorumlog.command;
 
-import io.quorumlog.codec.server.RespLimits;
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.codec.server.RespLimits;
 import java.util.Locale;
 import java.util.Set;
 

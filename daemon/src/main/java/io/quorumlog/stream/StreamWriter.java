@@ -1,6 +1,5 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
@@ -8,6 +7,7 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.NativeMemory;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

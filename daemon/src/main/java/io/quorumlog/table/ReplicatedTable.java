@@ -1,7 +1,5 @@
 package io.quorumlog.table;
 
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.DirectBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
@@ -11,6 +9,8 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
 import java.util.function.LongConsumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The rows that result from this member's whole log, <em>including uncommitted entries</em>. So a new leader can decide at

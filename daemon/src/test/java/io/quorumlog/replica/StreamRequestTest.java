@@ -1,10 +1,10 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.table.TableLimits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,7 +26,8 @@ class StreamRequestTest {
         assertEquals("$6 1999-0 $6 1999-0", member.ask("XADD b 1999 f v", "XADD k1999 1999 f v"));
         assertEquals(1, member.number("XDEL b " + words(2000, "")));
         assertEquals(1, member.number("EXISTS " + words(2000, "k")));
-        assertTrue(member.ask("XREAD STREAMS " + words(2000, "k") + " 0".repeat(2000)).contains("k1999"));
+        assertTrue(member.ask("XREAD STREAMS " + words(2000, "k") + " 0".repeat(2000))
+                .contains("k1999"));
         assertEquals(1, member.number("DEL " + words(2000, "k")));
 
         member.assertError("ERR this 'xdel' request of 16385 words is too large", "XDEL a " + words(16_383, ""));

@@ -66,12 +66,17 @@ public final class Request {
 
     /** Where argument {@code i} begins in {@link #buffer()}. */
     public int argumentOffset(int i) {
-        return start + (checked(i) < MAX_ARGUMENTS ? offsets[i] : later.select(i, buffer, start).offset());
+        return start
+                + (checked(i) < MAX_ARGUMENTS
+                        ? offsets[i]
+                        : later.select(i, buffer, start).offset());
     }
 
     /** Length of argument {@code i} in bytes. */
     public int argumentLength(int i) {
-        return checked(i) < MAX_ARGUMENTS ? lengths[i] : later.select(i, buffer, start).length();
+        return checked(i) < MAX_ARGUMENTS
+                ? lengths[i]
+                : later.select(i, buffer, start).length();
     }
 
     /** The buffer that holds the arguments. */

@@ -37,7 +37,8 @@ class ManyArgumentsTest {
             assertEquals(count, parser.request().argumentCount());
             for (int i = 1; i < count; i++) {
                 for (final int at : new int[] {count - i, i, 1 + i * 7919 % (count - 1)}) {
-                    assertEquals(argument(at, count), new String(parser.request().argumentBytes(at), US_ASCII));
+                    assertEquals(
+                            argument(at, count), new String(parser.request().argumentBytes(at), US_ASCII));
                 }
             }
         }

@@ -44,8 +44,9 @@ final class StreamChecks {
         }
         return fullNs < DISK_WAIT_NS
                 ? context.retryIn(POLL_NS)
-                : context.fail("OOM a member's disk is nearly full; free some space, or remove old messages with XTRIM or"
-                        + " DEL and set retain-bytes");
+                : context.fail(
+                        "OOM a member's disk is nearly full; free some space, or remove old messages with XTRIM or"
+                                + " DEL and set retain-bytes");
     }
 
     /** Checks that this node's table has all changes that were committed before the request. */

@@ -1,8 +1,8 @@
 package io.quorumlog.node.offline;
 
-import io.quorumlog.codec.record.CheckpointEntry;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.record.CheckpointEntry;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;

@@ -1,8 +1,8 @@
 package io.quorumlog.node.offline;
 
-import io.quorumlog.codec.record.Level;
 import static io.quorumlog.node.offline.OfflineTask.line;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.NodeIdentity;
