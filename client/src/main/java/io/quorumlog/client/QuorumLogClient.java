@@ -280,8 +280,8 @@ public final class QuorumLogClient implements AutoCloseable {
      *
      * @param from 0 or greater; 0 means the oldest remaining entry.
      * @param count 1 or greater.
-     * @return at most {@code count} entries. Fewer are returned if their total size would exceed 4 MiB, or if the
-     *     network is too slow to deliver them in time.
+     * @return at most {@code count} entries. Fewer are returned if their total size would exceed 4 MiB, if that much of
+     *     streams lies between them, or if the network is too slow. Only an empty list means that there are no more.
      * @throws TrimmedException if the entry at {@code from} has been trimmed.
      * @throws UnavailableException if no node replied within the timeout, or the client is closed.
      * @throws ServerErrorException if a node rejects the request, for example because {@code from} or {@code count} is

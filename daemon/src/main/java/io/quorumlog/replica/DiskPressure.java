@@ -123,7 +123,10 @@ final class DiskPressure {
 
     /** Whether new messages could fill a disk, after which no command could remove the ones that keep its files. */
     boolean isFullForStreams() {
-        return isNearlyFull() && disk.freeBytes() < LAST_MOMENT_BYTES || isAnyNearlyFull() && log.isKeptForStreams();
+        // Retention must get the chance to free space first.
+        final long least =
+                Math.min(LAST_MOMENT_BYTES, limits.freeBytes() > 0 ? limits.freeBytes() / 2 : Long.MAX_VALUE);
+        return isNearlyFull() && disk.freeBytes() < least || isAnyNearlyFull() && log.isKeptForStreams();
     }
 
     /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */

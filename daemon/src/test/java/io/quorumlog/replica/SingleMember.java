@@ -38,6 +38,8 @@ final class SingleMember {
     int unreadFiles;
 
     long clockJumpMs;
+    /** Takes effect at the next restart. */
+    ReplicaConfig.Retained retained = ReplicaConfig.Retained.ALL;
 
     private final TableLimits limits;
     private final List<ReplicaClient> clients = new ArrayList<>();
@@ -88,7 +90,7 @@ final class SingleMember {
                 MAX_ENTRY_BYTES,
                 maxLevel,
                 ReplicaConfig.LEVEL_PROBATION_NS,
-                ReplicaConfig.Retained.ALL,
+                retained,
                 7,
                 7,
                 "test",

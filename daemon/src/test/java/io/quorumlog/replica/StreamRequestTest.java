@@ -26,8 +26,10 @@ class StreamRequestTest {
         assertEquals("$6 1999-0 $6 1999-0", member.ask("XADD b 1999 f v", "XADD k1999 1999 f v"));
         assertEquals(1, member.number("XDEL b " + words(2000, "")));
         assertEquals(1, member.number("EXISTS " + words(2000, "k")));
-        assertTrue(member.ask("XREAD STREAMS " + words(2000, "k") + " 0".repeat(2000))
+        assertTrue(member.ask("XREAD STREAMS " + words(1023, "k") + " k1999" + " 0".repeat(1024))
                 .contains("k1999"));
+        member.assertError(
+                "ERR XREAD takes at most 1024 streams", "XREAD STREAMS " + words(1025, "k") + " 0".repeat(1025));
         assertEquals(1, member.number("DEL " + words(2000, "k")));
 
         member.assertError("ERR this 'xdel' request of 16385 words is too large", "XDEL a " + words(16_383, ""));

@@ -288,4 +288,13 @@ class StreamRetentionTest {
         }
         assertEquals(1, Collections.frequency(member.notices, "MISSING"));
     }
+
+    @Test
+    void messagesMayFillTheDiskUntilRetentionStarts() {
+        member.retained = new ReplicaConfig.Retained(0, 0, 100 << 20);
+        member.restart();
+        member.disk.free = 110 << 20;
+        member.idle(1);
+        assertEquals("$3 1-0", member.ask("XADD a 1 f v"));
+    }
 }

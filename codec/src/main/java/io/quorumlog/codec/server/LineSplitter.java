@@ -39,6 +39,10 @@ final class LineSplitter {
         }
     }
 
+    static boolean hasBlank(DirectBuffer buffer, int from, int to) {
+        return wordEnd(buffer, from, to) < to;
+    }
+
     private static int blanksEnd(DirectBuffer buffer, int index, int lineEnd) {
         while (index < lineEnd && isBlank(buffer.getByte(index))) {
             index++;

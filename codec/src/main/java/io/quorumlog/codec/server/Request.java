@@ -113,6 +113,18 @@ public final class Request {
         return command == null || !command.is(CommandFlag.AS_IN_REDIS);
     }
 
+    /** Whether it is a line with a stream command of so many words that the last argument holds several. */
+    public boolean hasMergedWords() {
+        if (!inline
+                || argumentCount < MAX_ARGUMENTS
+                || command() == null
+                || !command().is(CommandFlag.AS_IN_REDIS)) {
+            return false;
+        }
+        int last = argumentCount - 1;
+        return LineSplitter.hasBlank(buffer, argumentOffset(last), argumentOffset(last) + argumentLength(last));
+    }
+
     boolean echoesText() {
         Command command = command();
         return command != null && command.is(CommandFlag.ECHOES_TEXT);

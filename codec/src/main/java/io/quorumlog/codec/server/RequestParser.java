@@ -571,6 +571,10 @@ public final class RequestParser {
         if (request.argumentCount() == 0) {
             return done(Result.EMPTY_LINE, lf + 1 - offset);
         }
+        if (request.hasMergedWords()) {
+            fail("too many words in an inline request; send it as an array", lf);
+            return failure;
+        }
         if (HttpLine.isHttp(request)) {
             failure = Result.HTTP;
             state = State.FAILED;

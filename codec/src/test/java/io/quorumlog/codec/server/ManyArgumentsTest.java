@@ -57,4 +57,11 @@ class ManyArgumentsTest {
         assertEquals(Result.PROTOCOL_ERROR, parse(command, count));
         assertEquals("invalid multibulk length", parser.error());
     }
+
+    @ParameterizedTest
+    @CsvSource({"1023, REQUEST", "1024, PROTOCOL_ERROR"})
+    void keysOfALineAreNeverMerged(final int keys, final Result expected) {
+        final byte[] line = ("DEL" + " k".repeat(keys) + "\r\n").getBytes(US_ASCII);
+        assertEquals(expected, parser.parse(new UnsafeBuffer(line), 0, line.length));
+    }
 }

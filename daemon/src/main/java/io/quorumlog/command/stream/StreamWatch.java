@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** XREAD: its arguments, from which {@link StreamRead} has the reply planned, again and again while it blocks. */
 public final class StreamWatch {
+    /** A reply is planned in one step, with a snapshot of each stream. */
+    private static final int MAX_STREAMS = 1024;
+
     private static final long NOT_BLOCKING = -1;
     private static final long NO_VERSION = -1;
 
@@ -86,6 +89,9 @@ public final class StreamWatch {
         final int words = request.argumentCount() - first;
         if (words % 2 != 0) {
             return "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.";
+        }
+        if (words / 2 > MAX_STREAMS) {
+            return "ERR XREAD takes at most " + MAX_STREAMS + " streams, not " + words / 2;
         }
         for (int key = first; key < first + words / 2; key++) {
             final int at = key + words / 2;

@@ -8,6 +8,7 @@ import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamAudit;
 import io.quorumlog.stream.StreamRow;
+import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableReplay;
 import java.io.IOException;
 import java.io.Writer;
@@ -66,6 +67,8 @@ public final class StreamSurvey {
         final String summary;
         if (!table.isReady()) {
             summary = "not checked: this member has yet to receive a whole checkpoint";
+        } else if (table.rows().count(ReplicatedTable.REPAIR_ROW) > 0) {
+            summary = streams + ", not checked: the next start removes the messages whose files are gone";
         } else if (log.lastIndex() - firstIndex >= MAX_ENTRIES) {
             summary = streams + ", whose pointers were not checked: the log has too many entries for this heap";
         } else {

@@ -291,4 +291,15 @@ final class SurvivorTest {
             assertEquals(4, fresh.poll().index());
         }
     }
+
+    @Test
+    void verifyDoesNotCheckStreamsThatAwaitRepair() throws IOException {
+        write(Level.STREAMS)
+                .emptyCheckpoint()
+                .row(StreamRow.TYPE)
+                .row(ReplicatedTable.REPAIR_ROW)
+                .close();
+
+        assertContains("the next start removes the messages whose files are gone", verify());
+    }
 }

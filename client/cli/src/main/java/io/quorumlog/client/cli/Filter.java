@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
@@ -15,6 +17,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -314,6 +317,9 @@ final class Filter {
             int value = request.argumentOffset(marker) + request.argumentLength(marker) + 1;
             words.subList(marker, words.size()).clear();
             words.add(Arrays.copyOfRange(line, Math.min(value, line.length), line.length));
+        } else if (request.hasMergedWords()) {
+            String rest = new String(words.remove(words.size() - 1), ISO_8859_1);
+            Pattern.compile("[ \t]+").splitAsStream(rest).forEach(word -> words.add(word.getBytes(ISO_8859_1)));
         }
         return words;
     }
