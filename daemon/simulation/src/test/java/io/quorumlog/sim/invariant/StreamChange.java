@@ -19,6 +19,19 @@ public final class StreamChange {
         words = request.split(" ");
     }
 
+    /** Expiry times follow the leader's wall clock, which may be behind the entry's timestamp but never ahead of it. */
+    boolean fits(final Map<String, ObservedStream> before, final Map<String, ObservedStream> after, final long timeMs) {
+        if (!words[0].equals("PEXPIRE")) {
+            return apply(before, timeMs).equals(after);
+        }
+        final long wallMs = after.getOrDefault(words[1], ObservedStream.MISSING).expiresAtMs() - delayMs();
+        return wallMs > 0 && wallMs <= timeMs && apply(before, wallMs).equals(after);
+    }
+
+    private long delayMs() {
+        return Long.parseLong(words[2]);
+    }
+
     Map<String, ObservedStream> apply(final Map<String, ObservedStream> before, final long timeMs) {
         final Map<String, ObservedStream> after = new TreeMap<>(before);
         switch (words[0]) {
@@ -33,7 +46,7 @@ public final class StreamChange {
         return switch (words[0]) {
             case "XDEL" -> stream.without(each -> each.id().equals(words[2]));
             case "XTRIM" -> stream.without(each -> each.compareTo(words[3]) < 0); // Always with MINID.
-            case "PEXPIRE" -> stream.expiringAt(timeMs + Long.parseLong(words[2]));
+            case "PEXPIRE" -> stream.expiringAt(timeMs + delayMs());
             case "PERSIST" -> stream.expiringAt(0);
             default -> throw new AssertionError("no model of " + this);
         };
