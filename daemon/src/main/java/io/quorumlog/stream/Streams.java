@@ -40,7 +40,8 @@ public final class Streams {
         groups = new Groups(log, rows, proposer, stream);
         watches = new Watches(rows, stream);
         idmp = new IdmpRows(rows, proposer, stream);
-        writer = new StreamWriter(log, proposer, stream, index, groups.writer(), watches, idmp, maxEntryBytes);
+        writer = new StreamWriter(
+                log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);
         tree = new StreamTree(reader);
     }
 
@@ -77,6 +78,10 @@ public final class Streams {
 
     public int count() {
         return rows.count(StreamRow.TYPE);
+    }
+
+    public long tableBytes() {
+        return rows.bytes();
     }
 
     public long maxTableBytes() {

@@ -149,8 +149,7 @@ public final class Proposer {
             draft.put(row, keyLength, valueLength);
             return;
         }
-        effects.add(TableEntry.PUT, row, 0, keyLength, valueLength);
-        effects.setValue(row, keyLength, valueLength);
+        effects.put(row, keyLength, valueLength);
         table.rows().apply(TableEntry.PUT, row, 0, keyLength, valueLength);
     }
 
