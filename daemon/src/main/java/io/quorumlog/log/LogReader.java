@@ -22,6 +22,9 @@ public final class LogReader {
     /** Other entries that a client's reader passes one by one before it searches for the next client entry. */
     private static final int MAX_PASSED_ENTRIES = 32;
 
+    /** {@link #passInternal} verifies entries, so it counts a large one as several. */
+    private static final int PASSED_ENTRY_BYTES = 64 * 1024;
+
     private static final int MAX_WALKED_ENTRIES = 16;
 
     private final RecordStream stream;
@@ -270,18 +273,23 @@ public final class LogReader {
      * @return false if it has stopped earlier, after a bounded number of other entries
      */
     public boolean passInternal(final EntryCursor cursor, final long limitIndex) {
+        return passInternal(cursor, limitIndex, false);
+    }
+
+    boolean passInternal(final EntryCursor cursor, final long limitIndex, final boolean stopsAtCopy) {
         final long limit = Math.min(limitIndex, state.lastIndex());
         for (int passed = 0; cursor.index() <= limit; passed++) {
             final long position = locate(cursor);
             stream.wrapHeader(position, record);
             final byte kind = record.getByte(LogRecord.KIND_OFFSET);
-            if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE) {
+            if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE || (stopsAtCopy && kind == RecordKind.COPY)) {
                 return true;
             }
-            if (passed == MAX_PASSED_ENTRIES) {
+            if (passed >= MAX_PASSED_ENTRIES) {
                 return false;
             }
-            verified(position, cursor.index()); // A damaged kind must not hide an entry.
+            // A damaged kind must not hide an entry.
+            passed += verified(position, cursor.index()).length() / PASSED_ENTRY_BYTES;
             cursor.advance(entries.generation(), position);
         }
         return true;

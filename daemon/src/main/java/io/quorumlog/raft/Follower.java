@@ -273,6 +273,6 @@ final class Follower extends Role {
     }
 
     private static boolean isClientData(final LogRecord entry) {
-        return entry.kind() == RecordKind.CLIENT || entry.kind() == RecordKind.MESSAGE;
+        return entry.kind() == RecordKind.CLIENT || RecordKind.isMessageOrCopy(entry.kind());
     }
 }

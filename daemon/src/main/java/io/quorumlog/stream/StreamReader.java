@@ -82,7 +82,8 @@ public final class StreamReader {
         checkStored(index);
         log.reader().moveTo(cursor, index);
         final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
-        Invariant.check(entry.kind() == kind, "a stream points to another kind (index, kind)", index, entry.kind());
+        final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
+        Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
         return entry;
     }
 

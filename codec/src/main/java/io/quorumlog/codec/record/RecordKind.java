@@ -29,8 +29,11 @@ public final class RecordKind {
 
     /** A node of a stream's index: the index of the last client entry before it (8), and pointers. */
     public static final byte NODE = 10;
+
+    /** A {@link #MESSAGE} that the leader has appended again, so that its old file can be deleted. */
+    public static final byte COPY = 11;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = NODE;
+    public static final byte LAST_ENTRY_KIND = COPY;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -63,6 +66,7 @@ public final class RecordKind {
         new Row("members", 4, ANY_LENGTH),
         new Row("message", 5, ANY_LENGTH),
         new Row("node", 5, ANY_LENGTH),
+        new Row("copy", 5, ANY_LENGTH),
     };
 
     private RecordKind() {}
@@ -81,7 +85,7 @@ public final class RecordKind {
         if (kind == CHECKPOINT) {
             return CheckpointEntry.isWellFormed(payload, offset, payloadLength);
         }
-        if (kind == MESSAGE) {
+        if (isMessageOrCopy(kind)) {
             return MessageEntry.isWellFormed(payload, offset, payloadLength);
         }
         if (kind == NODE) {
@@ -99,7 +103,12 @@ public final class RecordKind {
      * of the last client entry before them.
      */
     public static boolean isUnlisted(final byte kind) {
-        return kind == TABLE || kind == MESSAGE || kind == NODE;
+        return kind == TABLE || kind == NODE || isMessageOrCopy(kind);
+    }
+
+    /** Whether the payload is a {@link MessageEntry}. */
+    public static boolean isMessageOrCopy(final byte kind) {
+        return kind == MESSAGE || kind == COPY;
     }
 
     /** Returns the name that {@code --dump} prints for an entry. */

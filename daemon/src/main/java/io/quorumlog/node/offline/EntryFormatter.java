@@ -39,7 +39,7 @@ final class EntryFormatter {
                 : null;
         if (members != null) {
             line.append(MembersText.of(members));
-        } else if (entry.kind() == RecordKind.MESSAGE) {
+        } else if (RecordKind.isMessageOrCopy(entry.kind())) {
             final int fields = MessageEntry.fieldsOffset(entry);
             appendQuoted(entry, LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(entry));
             line.append(' ')

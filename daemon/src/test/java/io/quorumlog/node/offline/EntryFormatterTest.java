@@ -40,6 +40,11 @@ final class EntryFormatterTest {
                 new EntryFormatter(10)
                         .of(LogFixture.record(RecordKind.MESSAGE, 7, 1, 0, payload.byteArray()), false)
                         .toString());
+        assertEquals(
+                "9@1 1970-01-01T00:00:00Z copy 32 \"ab\" 5-18446744073709551615 \"*0\\r\\n\"\n",
+                new EntryFormatter(10)
+                        .of(LogFixture.record(RecordKind.COPY, 9, 1, 0, payload.byteArray()), false)
+                        .toString());
     }
 
     @Test
