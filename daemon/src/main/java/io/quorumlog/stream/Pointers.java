@@ -9,17 +9,19 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>A pointer is encoded as four {@link Varints}: the differences of its milliseconds, sequence number and index from the
  * previous pointer's, and the number of messages. The sequence number starts again from 0 if the milliseconds differ. The
- * index can fall, so its difference has the sign in the lowest bit.
+ * index can fall, so its difference has the sign in the lowest bit. A pointer to a node has a fifth number: the distance
+ * from the node back to its {@linkplain #oldest oldest} message.
  */
 final class Pointers {
     static final int MAX_FAN_OUT = 16;
-    static final int MAX_POINTER_BYTES = 4 * Varints.MAX_LENGTH;
+    static final int MAX_POINTER_BYTES = 5 * Varints.MAX_LENGTH;
 
     private static final int MS = 0;
     private static final int SEQUENCE = 1;
     private static final int INDEX = 2;
     private static final int COUNT = 3;
-    private static final int FIELDS = 4;
+    private static final int OLDEST = 4;
+    private static final int FIELDS = 5;
 
     private long[] values = new long[MAX_FAN_OUT * FIELDS];
     private int size;
@@ -44,10 +46,28 @@ final class Pointers {
         return values[slot * FIELDS + COUNT];
     }
 
+    /** The lowest log index of the messages under a pointer, including trimmed ones. */
+    long oldest(final int slot) {
+        return values[slot * FIELDS + OLDEST];
+    }
+
+    /** The same for all pointers. */
+    long oldest() {
+        long oldest = Long.MAX_VALUE;
+        for (int slot = 0; slot < size; slot++) {
+            oldest = Math.min(oldest, oldest(slot));
+        }
+        return oldest;
+    }
+
     /** The number of messages under all pointers. */
     long total() {
+        return totalBefore(size);
+    }
+
+    long totalBefore(final int endSlot) {
         long total = 0;
-        for (int slot = 0; slot < size; slot++) {
+        for (int slot = 0; slot < endSlot; slot++) {
             total += count(slot);
         }
         return total;
@@ -58,25 +78,31 @@ final class Pointers {
         return this;
     }
 
-    void add(final long ms, final long sequence, final long index, final long count) {
+    void add(final long ms, final long sequence, final long index, final long count, final long oldest) {
         if (size * FIELDS == values.length) {
             values = Arrays.copyOf(values, 2 * values.length);
         }
-        set(size++, ms, sequence, index, count);
+        set(size++, ms, sequence, index, count, oldest);
     }
 
     Pointers addAll(final Pointers other) {
         for (int slot = 0; slot < other.size; slot++) {
-            add(other.ms(slot), other.sequence(slot), other.index(slot), other.count(slot));
+            add(other.ms(slot), other.sequence(slot), other.index(slot), other.count(slot), other.oldest(slot));
         }
         return this;
     }
 
-    void set(final int slot, final long ms, final long sequence, final long index, final long count) {
+    void set(final int slot, final long ms, final long sequence, final long index, final long count, final long oldest) {
         values[slot * FIELDS + MS] = ms;
         values[slot * FIELDS + SEQUENCE] = sequence;
         values[slot * FIELDS + INDEX] = index;
         values[slot * FIELDS + COUNT] = count;
+        values[slot * FIELDS + OLDEST] = oldest;
+    }
+
+    /** Points to a copy of the same messages. */
+    void repoint(final int slot, final long index, final long oldest) {
+        set(slot, ms(slot), sequence(slot), index, count(slot), oldest);
     }
 
     void remove(final int slot) {
@@ -96,6 +122,9 @@ final class Pointers {
             at = Varints.put(target, at, sequence(slot) - (ms(slot) == ms ? sequence : 0));
             at = Varints.put(target, at, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
             at = Varints.put(target, at, count(slot));
+            if (count(slot) > 1) {
+                at = Varints.put(target, at, index(slot) - oldest(slot));
+            }
             ms = ms(slot);
             sequence = sequence(slot);
             index = index(slot);
@@ -114,7 +143,8 @@ final class Pointers {
             sequence = input.next() + (later == 0 ? sequence : 0);
             final long distance = input.next();
             index += (distance >>> 1) ^ -(distance & 1);
-            add(ms, sequence, index, input.next());
+            final long count = input.next();
+            add(ms, sequence, index, count, count > 1 ? index - input.next() : index);
         }
         return this;
     }

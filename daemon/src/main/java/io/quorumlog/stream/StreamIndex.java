@@ -70,14 +70,15 @@ final class StreamIndex {
 
     void add(final StreamRow stream, final StreamId id, final long index) {
         Pointers list = stream.newest;
-        list.add(id.ms(), id.sequence(), index, 1);
+        list.add(id.ms(), id.sequence(), index, 1, index);
         int level = 0;
         while (list.size() >= fanOut) {
             final long count = list.total();
+            final long oldest = list.oldest();
             final long nodeIndex = appendNode(list);
             store(stream, level, list.clear());
             list = addLevel(stream, ++level, edge.clear());
-            list.add(id.ms(), id.sequence(), nodeIndex, count);
+            list.add(id.ms(), id.sequence(), nodeIndex, count, oldest);
         }
         store(stream, level, list);
         stream.height = Math.max(stream.height, level);
@@ -116,7 +117,7 @@ final class StreamIndex {
         // A node with one pointer is replaced by that pointer, so a count of 1 always means a message.
         final int last = child.size() - 1;
         final long index = last == 0 ? child.index(0) : appendNode(child);
-        list.set(slot, child.ms(last), child.sequence(last), index, list.count(slot) - 1);
+        list.set(slot, child.ms(last), child.sequence(last), index, list.count(slot) - 1, child.oldest());
     }
 
     /** Removes all messages. */
@@ -127,17 +128,17 @@ final class StreamIndex {
         stream.resetIndex();
     }
 
-    private long appendNode(final Pointers list) {
+    long appendNode(final Pointers list) {
         return proposer.appendReferenced(RecordKind.NODE, node, list.encode(node, Long.BYTES));
     }
 
-    private Pointers addLevel(final StreamRow stream, final int level, final Pointers target) {
+    Pointers addLevel(final StreamRow stream, final int level, final Pointers target) {
         return findLevel(stream, level)
                 ? target.addEncoded(input.wrap(row.buffer(), row.valueOffset(), row.valueLength()))
                 : target;
     }
 
-    private void store(final StreamRow stream, final int level, final Pointers list) {
+    void store(final StreamRow stream, final int level, final Pointers list) {
         if (level == 0) {
             return;
         }

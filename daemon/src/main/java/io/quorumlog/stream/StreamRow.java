@@ -36,7 +36,7 @@ public final class StreamRow {
     /** The number of levels of the index that are in rows of their own. */
     int height;
 
-    /** The log index of the first live message, or {@link #UNKNOWN}. */
+    /** The lowest log index of a live message, or {@link #UNKNOWN}. */
     long oldestIndex;
 
     long expiresAtMs;

@@ -123,6 +123,7 @@ public final class StreamWriter {
         } else {
             index.remove(stream, rank);
             stream.length--;
+            stream.oldestIndex = StreamRow.UNKNOWN;
         }
         if (id.compare(stream.maxDeletedId) > 0) {
             stream.maxDeletedId.set(id);
