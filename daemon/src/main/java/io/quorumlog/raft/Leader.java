@@ -93,6 +93,10 @@ final class Leader extends Role {
         return hasRoomForControlEntry() && hasCommittedInCurrentTerm();
     }
 
+    long appendedBytes() {
+        return bytes.appended();
+    }
+
     boolean hasRoomForControlEntry() {
         return acceptsWithin(2 * RaftLimits.UNCOMMITTED_BYTES);
     }

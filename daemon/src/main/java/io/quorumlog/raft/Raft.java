@@ -628,6 +628,11 @@ public final class Raft {
         return role instanceof Leader leader && leader.acceptsProposals();
     }
 
+    /** The size of the entries that this leader has appended in its term; 0 on other members. */
+    public long appendedBytes() {
+        return role instanceof Leader leader ? leader.appendedBytes() : 0;
+    }
+
     /** Returns true on a leader that knows which entries earlier leaders have committed. */
     public boolean hasCommittedInCurrentTerm() {
         return role instanceof Leader leader && leader.hasCommittedInCurrentTerm();

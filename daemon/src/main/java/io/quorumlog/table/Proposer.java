@@ -88,6 +88,18 @@ public final class Proposer {
         return true;
     }
 
+    /** Like {@link #reserve}, for a batch of its own that frees disk space, and may therefore use the disk's reserve. */
+    public boolean reserveControl(final int entries, final int payloadBytes, final int effectBytes) {
+        endBatch();
+        if (!raft.acceptsControlEntries()) {
+            return false;
+        }
+        log.reserveBatch(entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + EMPTY_TABLE_ENTRY_BYTES);
+        room = 0;
+        isOpen = true;
+        return true;
+    }
+
     /** Appends the checkpoint of an empty table. */
     void beginTable() {
         endCheckpoint(log.lastIndex() + 1, log.lastIndex() + 1);
