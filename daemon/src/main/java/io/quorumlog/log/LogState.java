@@ -39,8 +39,10 @@ public final class LogState {
 
     private long commitIndex;
     private long lastTimestampMs;
-    /** Timestamp of the first client entry in the newest file, or {@link Long#MAX_VALUE} if it has none. */
+    /** Timestamp of the first client entry or message in the newest file, or {@link Long#MAX_VALUE} if it has none. */
     private long firstClientTimestampInFile = Long.MAX_VALUE;
+
+    private long messageIndexBound;
 
     /** Applies an entry. An index at or below the last index truncates the log from that index on. */
     public void entry(
@@ -56,6 +58,10 @@ public final class LogState {
         entries.append(index, position);
         terms.append(index, entryTerm);
         lastTimestampMs = timestampMs;
+        if (kind == RecordKind.MESSAGE) {
+            messageIndexBound = index;
+            firstClientTimestampInFile = Math.min(firstClientTimestampInFile, timestampMs);
+        }
         if (kind != RecordKind.CLIENT) {
             recentClients.onOtherEntry(index);
             if (!RecordKind.isUnlisted(kind)) {
@@ -85,6 +91,7 @@ public final class LogState {
     public void closedFile(final FileIndexRecord index, final long indexPosition) {
         truncateFrom(index.firstIndex());
         entries.appendIndexed(index.firstIndex(), index.lastIndex(), indexPosition);
+        messageIndexBound = index.lastIndex();
         for (int i = 0; i < index.runCount(); i++) {
             terms.append(index.runFirstIndex(i), index.runLastIndex(i), index.runTerm(i));
         }
@@ -285,6 +292,11 @@ public final class LogState {
     /** Index of the last client entry at or before an index that is not below the commit index; 0 if there is none. */
     long lastClientIndexAtMost(final long index) {
         return recentClients.lastAtMost(index);
+    }
+
+    /** No {@code MESSAGE} entry has a higher index. */
+    long messageIndexBound() {
+        return messageIndexBound;
     }
 
     long firstClientTimestampInFile() {

@@ -226,7 +226,7 @@ public final class ReplicaLog implements RaftLog {
     }
 
     /**
-     * Limits the time between the first and the last client entry of a file.
+     * Limits the time between the first and the last client entry or message of a file.
      *
      * @param spanMs {@link Long#MAX_VALUE} for no limit
      * @param expiredBeforeMs entries older than this never start a new file, because they are about to be trimmed
@@ -387,6 +387,15 @@ public final class ReplicaLog implements RaftLog {
             bytes += files.bytes(file - 1);
         }
         return bytes;
+    }
+
+    /** The first index of the file after the one that holds this index, or of the newest file if that holds it. */
+    public long endOfClosedFile(final long index) {
+        int file = newestFile();
+        while (file > state.files().oldest() && state.entries().firstIndex(file - 1) > index) {
+            file--;
+        }
+        return state.entries().firstIndex(file);
     }
 
     /** Number of the file being appended to. */
@@ -580,15 +589,20 @@ public final class ReplicaLog implements RaftLog {
         return reader.clients().nextAtLeast(index);
     }
 
-    /** Like {@link #nextClientIndex}, but never passes a message of a stream. It may stop earlier than that. */
+    /** Like {@link #nextClientIndex}, but never passes a message of a stream or its copy. It may stop earlier. */
     public long nextReadableIndex(final long index) {
         final long client = nextClientIndex(index);
         if (nextLevel() < Level.STREAMS || !state.hasTable()) {
             return client;
         }
         readable.seek(index);
-        reader.passInternal(readable, client - 1);
+        reader.passInternal(readable, client - 1, true);
         return readable.index();
+    }
+
+    /** Whether a client may have added a message to a stream at or after this index. Copies do not count. */
+    public boolean mayHaveMessageFrom(final long index) {
+        return level() >= Level.STREAMS && state.hasTable() && state.messageIndexBound() >= index;
     }
 
     /** Total size of the log's files, excluding space preallocated after the end of the log. */

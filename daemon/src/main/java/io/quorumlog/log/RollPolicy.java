@@ -32,7 +32,7 @@ final class RollPolicy {
 
     /** Whether the given entry, which is about to be appended, should start a new file. */
     boolean rollsBefore(final byte kind, final long timestampMs, final DirectBuffer payload, final int offset) {
-        if (kind == RecordKind.CLIENT) {
+        if (kind == RecordKind.CLIENT || kind == RecordKind.MESSAGE) {
             return timestampMs - state.firstClientTimestampInFile() >= maxSpanMs && timestampMs >= expiredBeforeMs;
         }
         if (kind != RecordKind.TRIM || !needsNewFile(payload.getLong(offset, LITTLE_ENDIAN))) {

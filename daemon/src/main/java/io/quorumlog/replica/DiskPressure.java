@@ -62,6 +62,12 @@ final class DiskPressure {
                 || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
     }
 
+    /** Whether the space that is left must be kept for checkpoints, and for commands that remove messages. */
+    boolean isTooFullForCopies() {
+        return disk.isUsingReserve()
+                || disk.freeBytes() < Math.min(LAST_MOMENT_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE) / 4;
+    }
+
     /** Whether not even the deletion of the whole log would leave this much free. */
     boolean isUnreachable(final long freeBytes) {
         return freeBytes > 0

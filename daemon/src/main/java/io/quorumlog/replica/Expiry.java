@@ -121,7 +121,9 @@ final class Expiry {
         final long roundMs = Math.max(1, Math.min(LONGEST_ROUND_MS, retainMs / LEAST_ROUNDS));
         nextRoundNs = nowNs + TimeUnit.MILLISECONDS.toNanos(roundMs);
         hasBacklog = false;
-        final long oldest = log.nextClientIndex(Math.max(1, log.firstIndex()));
+        // Only what clients have written starts a search. Otherwise an idle leader would trim its own entries forever.
+        final long first = Math.max(1, log.firstIndex());
+        final long oldest = log.mayHaveMessageFrom(first) ? first : log.nextClientIndex(first);
         if (oldest > commitIndex) {
             return false;
         }

@@ -27,6 +27,7 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.Cleaner;
 import io.quorumlog.stream.StreamJanitor;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Checkpointer;
@@ -75,6 +76,7 @@ public final class Replica implements ReplicaPort {
     private final Checkpointer checkpointer;
     private final Streams streams;
     private final StreamJanitor janitor;
+    private final Cleaner cleaner;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -156,6 +158,8 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         janitor = new StreamJanitor(raft, log, table, streams);
+        final DiskPressure disks = retention.disks();
+        cleaner = new Cleaner(raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
         checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         freshReads = new FreshReads(config, raft, trace, levels, transport);
@@ -355,6 +359,7 @@ public final class Replica implements ReplicaPort {
         raft.fireTimers();
         table.onIteration();
         janitor.onIteration(nowNs);
+        cleaner.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
@@ -362,7 +367,11 @@ public final class Replica implements ReplicaPort {
             if (retention.disks().isAnyNearlyFull()) {
                 checkpointer.hurry();
             }
+            if (retention.takeUrgency()) {
+                cleaner.hurry();
+            }
         }
+        cleaner.ignoreWrites();
         levels.onIteration(raft, retention, nowNs);
         membershipChanges.onIteration(nowNs);
         if (nowNs >= markDeadlineNs) {
@@ -415,7 +424,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy()) {
+        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy() || cleaner.isBusy()) {
             return nowNs;
         }
         return Math.min(

@@ -45,6 +45,7 @@ final class Retention {
 
     private Retained limits = Retained.ALL;
     private boolean isWaiting;
+    private boolean hasUrgentTrim;
     private long nextCheckNs;
     private long cleanedFirstIndex;
     private long cleanupNs;
@@ -90,6 +91,14 @@ final class Retention {
     /** Whether {@code retain-ms} ignores the wall clock, because that has jumped. */
     boolean isHeldByClock(final long nowNs) {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
+    }
+
+    /** Whether a user or a low disk has asked for the deletion of files since the last call. */
+    boolean takeUrgency() {
+        final boolean wasAsked = hasUrgentTrim;
+        hasUrgentTrim = false;
+        // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
+        return wasAsked || !peers.mostGenerous().isLimited() || disks.isAnyNearlyFull() || disks.isBelowFreeBytes();
     }
 
     /** Whether streams may expire by this time. */
@@ -242,6 +251,7 @@ final class Retention {
         final long index = propose(raft, first);
         if (index != Raft.NOT_ACCEPTED) {
             history.onProposed(first, cause, member);
+            hasUrgentTrim |= cause == TrimCause.COMMAND || cause == TrimCause.RETAIN_FREE_BYTES;
         }
         return index;
     }

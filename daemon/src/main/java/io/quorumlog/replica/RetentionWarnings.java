@@ -53,7 +53,7 @@ final class RetentionWarnings {
         newState = 2 * newState + (isUnreachable() ? 1 : 0);
         newState = 2 * newState + (retention.isHeldByClock(nowNs) ? 1 : 0);
         newState = 2 * newState + (trimmedFiles.waitsForLaterFiles() ? 1 : 0);
-        newState = 2 * newState + (trimmedFiles.waitsForStreams() ? 1 : 0);
+        newState = 2 * newState + (trimmedFiles.waitsForStreams(nowNs) ? 1 : 0);
         if (newState != state) {
             state = newState;
             dueNs = Math.min(dueNs, nowNs + SETTLE_NS);
@@ -100,10 +100,9 @@ final class RetentionWarnings {
             warnings.add("trimmed files stay on disk until later files are trimmed too. With a size limit, they are all"
                     + " deleted together before a disk fills");
         }
-        if (trimmedFiles.waitsForStreams()) {
-            warnings.add(
-                    "trimmed files stay on disk, because the oldest one holds a live message of a stream. Remove old"
-                            + " messages with XTRIM, DEL or EXPIRE, or the disk will fill");
+        if (trimmedFiles.waitsForStreams(nowNs)) {
+            warnings.add("trimmed files have stayed on disk for a minute, because they hold live messages of streams."
+                    + " Remove old messages with XTRIM, DEL or EXPIRE, or raise the retention limit");
         }
         warnings.stream().filter(text -> !logged.contains(text)).forEach(surroundings::onRetentionWarning);
         if (isUnreachable()) {

@@ -18,6 +18,9 @@ final class TrimmedFiles {
     /** On a short disk, a client has so long to take its reply. */
     private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Files normally wait for the cleaner for less than this. */
+    private static final long CLEANING_NS = TimeUnit.MINUTES.toNanos(1);
+
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final String READER = "reader";
     private static final String CHECKPOINT = "checkpoint";
@@ -30,6 +33,7 @@ final class TrimmedFiles {
     private final DiskPressure disks;
     private long waitsSinceNs = NOT_WAITING;
     private long readSinceNs;
+    private long streamsSinceNs = NOT_WAITING;
     private String keptFor = "";
 
     TrimmedFiles(
@@ -47,8 +51,9 @@ final class TrimmedFiles {
         return keptFor.equals(LATER_FILES);
     }
 
-    boolean waitsForStreams() {
-        return keptFor.equals(STREAMS);
+    /** Whether live messages have kept trimmed files on disk for long. */
+    boolean waitsForStreams(final long nowNs) {
+        return streamsSinceNs != NOT_WAITING && nowNs - streamsSinceNs >= CLEANING_NS;
     }
 
     /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
@@ -57,7 +62,11 @@ final class TrimmedFiles {
     }
 
     void onIteration(final Raft raft, final Sessions sessions, final long nowNs) {
-
+        if (!log.isKeptForStreams() && !log.hasFileToDelete()) {
+            streamsSinceNs = NOT_WAITING;
+        } else if (streamsSinceNs == NOT_WAITING && log.isKeptForStreams()) {
+            streamsSinceNs = nowNs;
+        }
         if (!log.hasFileToDelete()) {
             keptFor = log.isKeptForStreams() ? STREAMS : log.hasTrimmedFile() ? LATER_FILES : "";
             waitsSinceNs = NOT_WAITING;

@@ -22,12 +22,14 @@ public final class StreamJanitor {
     private final RowMap rows;
     private final Streams streams;
     private final StreamWriter writer;
+    private final OldestMessage oldestMessage;
     private final Row row = new Row();
     private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
 
     /** 0 between passes. */
     private int lastKeyLength;
 
+    private boolean isHurried;
     private long term;
     private long notBeforeNs = Long.MIN_VALUE;
     private long versionAtStart;
@@ -41,6 +43,12 @@ public final class StreamJanitor {
         this.streams = streams;
         rows = table.rows();
         writer = streams.writer();
+        oldestMessage = new OldestMessage(streams.index(), streams.reader());
+    }
+
+    /** Lets the next pass start without a pause, because messages have moved. */
+    void hurry() {
+        isHurried = true;
     }
 
     /**
@@ -71,7 +79,8 @@ public final class StreamJanitor {
             versionAtStart = -1;
             writer.nextExpiryMs = 0;
         }
-        if (lastKeyLength == 0 && nowNs >= notBeforeNs && isDue()) {
+        if (lastKeyLength == 0 && (isHurried || nowNs >= notBeforeNs) && isDue()) {
+            isHurried = false;
             lastKey.putByte(0, StreamRow.TYPE);
             lastKeyLength = 1;
             versionAtStart = rows.version();
@@ -117,7 +126,7 @@ public final class StreamJanitor {
             return;
         }
         if (stream.oldestIndex == StreamRow.UNKNOWN) {
-            stream.oldestIndex = streams.tree().find(stream.trimmed);
+            stream.oldestIndex = oldestMessage.search(stream);
             // Stored, so that later passes read nothing for a quiet stream. A full disk must not stop the pass.
             if (writer.reserveChange()) {
                 writer.store();

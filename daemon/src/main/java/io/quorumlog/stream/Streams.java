@@ -140,6 +140,10 @@ public final class Streams {
         return reader;
     }
 
+    StreamIndex index() {
+        return index;
+    }
+
     public StreamWriter writer() {
         return writer;
     }

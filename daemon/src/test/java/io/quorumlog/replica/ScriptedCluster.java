@@ -148,6 +148,9 @@ final class ScriptedCluster {
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
         boolean isPaused;
 
+        /** Applies from the next start. */
+        int maxEntryBytes = MAX_ENTRY_BYTES;
+
         /** Runs after each frame that the member has received. */
         Runnable afterFrame = () -> {};
 
@@ -177,7 +180,7 @@ final class ScriptedCluster {
                     HEARTBEAT_NS,
                     6 * HEARTBEAT_NS,
                     12 * HEARTBEAT_NS,
-                    MAX_ENTRY_BYTES,
+                    maxEntryBytes,
                     Level.NEWEST,
                     LEVEL_PROBATION_MS * MS,
                     ReplicaConfig.Retained.ALL,

@@ -33,6 +33,8 @@ final class SingleMember {
     ReplicaClient client;
 
     int maxLevel;
+    int maxEntryBytes = MAX_ENTRY_BYTES;
+    ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
     int unreadFiles;
 
     long clockJumpMs;
@@ -65,10 +67,10 @@ final class SingleMember {
                 HEARTBEAT_NS,
                 6 * HEARTBEAT_NS,
                 12 * HEARTBEAT_NS,
-                MAX_ENTRY_BYTES,
+                maxEntryBytes,
                 maxLevel,
                 ReplicaConfig.LEVEL_PROBATION_NS,
-                ReplicaConfig.Retained.ALL,
+                retention,
                 7,
                 7,
                 "test",

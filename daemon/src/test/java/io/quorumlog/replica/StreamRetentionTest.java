@@ -14,9 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files are deleted up to the oldest live message, and no further. */
+/**
+ * Files are deleted up to the oldest live message, and no further. The cleaner can't move the {@link #LARGE} messages of
+ * these tests, because {@code max-entry-bytes} is lowered after they were added.
+ */
 class StreamRetentionTest {
     private static final String FILLER = "APPEND " + "x".repeat(2000);
+    private static final String LARGE = "v".repeat(2200);
+    private static final int LOWERED_ENTRY_BYTES = 2100;
 
     private final SingleMember member =
             new SingleMember(16 * 1024, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 2));
@@ -39,6 +44,22 @@ class StreamRetentionTest {
         }
     }
 
+    private void lowerEntryLimit() {
+        member.maxEntryBytes = LOWERED_ENTRY_BYTES;
+        member.restart();
+    }
+
+    /** Returns the leader afterwards. */
+    private static Member lowerEntryLimit(final ScriptedCluster cluster) {
+        for (final Member each : cluster.members) {
+            cluster.cutOff(each);
+            each.maxEntryBytes = LOWERED_ENTRY_BYTES;
+            each.restart();
+        }
+        cluster.connect(cluster.members);
+        return cluster.leader(cluster.members);
+    }
+
     private void trimAll() {
         member.number("TRIM " + (member.replica.commitIndex() + 1));
         member.idle(8);
@@ -52,8 +73,9 @@ class StreamRetentionTest {
     @ParameterizedTest
     @ValueSource(strings = {"XTRIM a MAXLEN 4", "XDEL a 1", "XADD a MINID 2 6 f v"})
     void deletionStopsAtTheOldestLiveMessage(final String removal) {
-        final long first = addBetweenFiles("XADD a 1 f v");
-        final long second = addBetweenFiles("XADD a 2 f v");
+        final long first = addBetweenFiles("XADD a 1 f " + LARGE);
+        final long second = addBetweenFiles("XADD a 2 f " + LARGE);
+        lowerEntryLimit();
         member.ask("XADD a 3 f v", "XADD a 4 f v", "XADD a 5 f v");
         trimAll();
 
@@ -62,13 +84,13 @@ class StreamRetentionTest {
         member.assertError("TRIMMED", "READ " + first);
         member.assertError("TRIMMED", "READ " + first + " ALL");
         member.restart();
-        assertEquals("*1 " + message("1-0", "v"), member.ask("XRANGE a - + COUNT 1"));
+        assertEquals("*1 " + message("1-0", LARGE), member.ask("XRANGE a - + COUNT 1"));
 
         member.ask(removal);
         member.idle(3);
         assertLogStartsShortlyBefore(second);
         member.restart();
-        assertEquals("*1 " + message("2-0", "v"), member.ask("XRANGE a 1 + COUNT 1"));
+        assertEquals("*1 " + message("2-0", LARGE), member.ask("XRANGE a 1 + COUNT 1"));
     }
 
     @Test
@@ -117,8 +139,8 @@ class StreamRetentionTest {
     @Test
     void deletionThatIsReplacedReleasesNothing() {
         final ScriptedCluster cluster = new ScriptedCluster(3);
-        final Member leader = cluster.leader(cluster.members);
-        leader.ask("XADD a 1 f v");
+        cluster.leader(cluster.members).ask("XADD a 1 f " + LARGE);
+        final Member leader = lowerEntryLimit(cluster);
         fillFiles(leader.client);
         leader.ask("XADD b 1 f v", "TRIM " + (leader.replica.commitIndex() + 1));
         cluster.run(900);
@@ -135,15 +157,15 @@ class StreamRetentionTest {
         assertEquals("+OK", successor.ask("TRANSFER " + leader.id));
         cluster.run(3000);
         for (final Member each : cluster.members) {
-            assertEquals("*1 " + message("1-0", "v"), each.ask("XRANGE a - +"));
+            assertEquals("*1 " + message("1-0", LARGE), each.ask("XRANGE a - +"));
         }
     }
 
     @Test
     void wipedMemberIsNotReadyWhileItsTableNamesMessagesThatItLacks() {
         final ScriptedCluster cluster = new ScriptedCluster(3);
-        final Member leader = cluster.leader(cluster.members);
-        leader.ask("XADD a 1 f old");
+        cluster.leader(cluster.members).ask("XADD a 1 f " + LARGE);
+        final Member leader = lowerEntryLimit(cluster);
         final long old = leader.log.lastIndex();
         fillFiles(leader.client);
         leader.ask("XADD b 1 f v", "TRIM " + (leader.replica.commitIndex() + 1));
@@ -176,14 +198,16 @@ class StreamRetentionTest {
 
     @Test
     void nearlyFullDiskRefusesMessagesUntilThoseThatKeepItsFilesAreRemoved() {
-        addBetweenFiles("XADD a 1 f v");
+        addBetweenFiles("XADD a 1 f " + LARGE);
+        lowerEntryLimit();
         member.disk.free = 500 << 20;
         member.idle(1);
         assertEquals("$3 1-0", member.ask("XADD b MAXLEN 0 1 f v"));
 
         trimAll();
         member.assertError("OOM a member's disk is nearly full", "XADD b 2 f v");
-        assertTrue(member.notices.stream().anyMatch(line -> line.contains("holds a live message")));
+        member.idle(60);
+        assertTrue(member.notices.stream().anyMatch(line -> line.contains("hold live messages")));
         member.number(FILLER);
 
         assertEquals(1, member.number("XTRIM a MAXLEN 0"));

@@ -1,0 +1,167 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Makes a leader move live messages out of trimmed files. A pass visits all streams, a slice per iteration, and moves the
+ * messages below its target ({@link MessageMover}).
+ *
+ * <p>The cleaner releases no file. {@link StreamJanitor} finds the oldest live message independently, so a pass that is
+ * incomplete, or whose copies another leader has replaced, only delays the deletion.
+ */
+public final class Cleaner {
+    private static final int ROWS_PER_ITERATION = 256;
+
+    /** A pass takes this share of a long backlog, so that files are released on the way, and yet few passes are needed. */
+    private static final int BACKLOG_SHARE = 8;
+
+    /** What a pass may write on a full disk. It is enough to release a file that a few small messages keep. */
+    private static final long FULL_DISK_BYTES = 1 << 20;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final RowMap rows;
+    private final Streams streams;
+    private final StreamJanitor janitor;
+    private final BooleanSupplier isAnyDiskLow;
+    private final BooleanSupplier isDiskFull;
+    private final int sliceBytes;
+    private final CleanerBudget budget;
+    private final MessageMover mover;
+    private final Row row = new Row();
+
+    /** Its own, so that the cleaner and clients can't use up each other's disk reads. */
+    private final StreamReader reader;
+
+    /** The last stream that the pass has finished. */
+    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+
+    /** 0 between passes. */
+    private int lastKeyLength;
+
+    private long term;
+
+    // Of the current or last pass.
+    private long releasedAtStart;
+    private long target;
+    private long passBytes;
+
+    public Cleaner(
+            final Raft raft,
+            final ReplicaLog log,
+            final ReplicatedTable table,
+            final Proposer proposer,
+            final Streams streams,
+            final StreamJanitor janitor,
+            final BooleanSupplier isAnyDiskLow,
+            final BooleanSupplier isDiskFull) {
+        this.raft = raft;
+        this.log = log;
+        this.streams = streams;
+        this.janitor = janitor;
+        this.isAnyDiskLow = isAnyDiskLow;
+        this.isDiskFull = isDiskFull;
+        rows = table.rows();
+        sliceBytes = 4 * table.limits().checkpointSliceBytes();
+        budget = new CleanerBudget(raft, log);
+        reader = new StreamReader(log, table.limits().streamSeeks());
+        mover = new MessageMover(proposer, streams, reader);
+    }
+
+    /** Lets the messages that are in the log move once without waiting for clients' writes. */
+    public void hurry() {
+        budget.requestWaiver();
+    }
+
+    /** Says that the entries since {@link #onIteration} are the leader's own, which earn no credit. */
+    public void ignoreWrites() {
+        budget.takeAppendedBytes();
+    }
+
+    /** Takes the next step, if one is due. No batch may be open. */
+    public void onIteration(final long nowNs) {
+        budget.earn(nowNs);
+        if (!mayRun()) {
+            return;
+        }
+        if (raft.term() != term) {
+            term = raft.term();
+            lastKeyLength = 0;
+            releasedAtStart = 0;
+        }
+        if (lastKeyLength == 0 && !beginPass()) {
+            return;
+        }
+        if (isAnyDiskLow.getAsBoolean()) {
+            // The originals take space until the pass ends, so there is room for only one file's copies.
+            target = Math.min(target, log.endOfClosedFile(log.releasedBefore()));
+        }
+        if (!visitSlice(nowNs)) {
+            lastKeyLength = 0;
+            janitor.hurry();
+        }
+    }
+
+    private boolean mayRun() {
+        return streams.count() > 0 && raft.acceptsControlEntries() && streams.isReady();
+    }
+
+    private boolean beginPass() {
+        final long released = log.releasedBefore();
+        final long trimmed = log.firstIndex();
+        if (released >= trimmed
+                || (released == releasedAtStart && target >= Math.min(trimmed, log.endOfClosedFile(released)))
+                || (isAnyDiskLow.getAsBoolean() && log.hasFileToDelete())) {
+            return false;
+        }
+        releasedAtStart = released;
+        target = Math.min(trimmed, log.endOfClosedFile(released + (trimmed - released) / BACKLOG_SHARE));
+        if (target <= released) {
+            return false; // The newest file can't be deleted.
+        }
+        budget.capCredit();
+        passBytes = 0;
+        lastKey.putByte(0, StreamRow.TYPE);
+        lastKeyLength = 1;
+        return true;
+    }
+
+    /** Returns false if no streams are left. */
+    private boolean visitSlice(final long nowNs) {
+        final long endBytes = passBytes + sliceBytes;
+        reader.onIteration();
+        for (int i = 0; i < ROWS_PER_ITERATION && passBytes < endBytes && reader.maySeek() && mayMove(); i++) {
+            if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
+                return false;
+            }
+            streams.selectRow(row);
+            if (mover.move(target)) {
+                passBytes += budget.spend(target, nowNs);
+            } else {
+                lastKeyLength = row.keyLength();
+                lastKey.putBytes(0, row.buffer(), row.keyOffset(), lastKeyLength);
+            }
+        }
+        return true;
+    }
+
+    private boolean mayMove() {
+        return budget.allows(target)
+                && raft.acceptsControlEntries()
+                && log.hasSpaceForClientEntry(true)
+                && (passBytes < FULL_DISK_BYTES || !isDiskFull.getAsBoolean());
+    }
+
+    /** Whether the next iteration should not wait. */
+    public boolean isBusy() {
+        return lastKeyLength > 0 && raft.term() == term && mayRun() && mayMove();
+    }
+}

@@ -1,0 +1,280 @@
+package io.quorumlog.replica;
+
+import static io.quorumlog.replica.StreamModel.message;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.codec.peer.AppendEntries;
+import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.replica.StreamModel.Step;
+import io.quorumlog.seeds.Seeds;
+import io.quorumlog.table.TableLimits;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the cleaner moves, and how much it writes. {@link CleanerFaultTest} interrupts it. */
+class CleanerTest {
+    private static final int FILE_BYTES = 16 * 1024;
+    private static final int RETAIN_BYTES = 8 * FILE_BYTES;
+    private static final int MIB = 1 << 20;
+    private static final String VALUE = "v".repeat(1000);
+
+    private SingleMember member = small(4);
+
+    private static SingleMember small(final int fanOut) {
+        return new SingleMember(FILE_BYTES, SingleMember.SMALL_LIMITS.withStreams(MIB, fanOut, 2));
+    }
+
+    private void retain(final long bytes, final long ms, final long freeBytes) {
+        member.retention = new Retained(bytes, ms, freeBytes);
+        member.restart();
+    }
+
+    private void add(final String stream, final int count, final String value) {
+        IntStream.range(0, count).forEach(i -> member.ask("XADD " + stream + " * f " + value));
+    }
+
+    /** Trims the whole log, of which all entries so far are then in closed files. Returns the last of them. */
+    private long trimAll() {
+        final long last = member.number("APPEND last");
+        member.number("TRIM " + (member.replica.commitIndex() + 1));
+        return last;
+    }
+
+    private void assertAtRest() {
+        final long last = member.log.lastIndex();
+        member.idle(120);
+        assertEquals(last, member.log.lastIndex());
+    }
+
+    @Test
+    void busyStreamStaysWithinTheLimitBesideAQuietOne() {
+        retain(RETAIN_BYTES, 0, 0);
+        for (int i = 0; i < 20; i++) {
+            add("quiet", 1, "q" + i);
+            add("busy MAXLEN 10", 3, VALUE);
+        }
+        final String quiet = member.ask("XRANGE quiet - +");
+
+        for (int i = 0; i < 2000; i++) {
+            add("busy MAXLEN 10", 1, VALUE);
+            if (i % 10 == 0) {
+                IntStream.range(0, 200).forEach(unused -> member.iterate());
+                assertTrue(member.log.bytes() < 2 * RETAIN_BYTES, () -> member.log.bytes() + " bytes");
+            }
+        }
+
+        member.restart();
+        assertEquals(quiet, member.ask("XRANGE quiet - +"));
+        assertEquals(10, member.number("XLEN busy"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 16})
+    void onlyLiveMessagesAreCopiedAndEachOnce(final int fanOut) {
+        member = small(fanOut);
+        IntStream.rangeClosed(1, 300).forEach(id -> member.ask("XADD a " + id + " f " + id));
+        member.ask("XTRIM a MINID 38", "XDEL a 39 40 41 100 299", "XADD gone 1 f v", "DEL gone");
+        final String before = member.ask("XRANGE a - +");
+
+        final long last = trimAll();
+        member.idle(10);
+
+        assertTrue(member.log.baseIndex() >= last);
+        assertEquals(258, member.count(RecordKind.COPY));
+        assertEquals(before, member.ask("XRANGE a - +"));
+        assertFalse(member.ask("STATUS").contains("kept_for:streams"));
+        assertAtRest();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 16})
+    void commandsBetweenTheMovesOfAPassAgreeWithTheModel(final int fanOut) {
+        Seeds.run(2, random -> {
+            member = small(fanOut);
+            member.client.mayHoldFiles = true;
+            final StreamModel model = new StreamModel(random);
+            for (int i = 0; i < 3000; i++) {
+                final Step step = model.next();
+                assertEquals(step.reply(), member.ask(step.request()), step.request());
+                if (random.nextInt(200) == 0) {
+                    trimAll();
+                }
+            }
+            member.idle(2);
+            final long last = trimAll();
+            member.idle(30);
+            assertTrue(member.log.baseIndex() >= last);
+            model.readAll().forEach(step -> assertEquals(step.reply(), member.ask(step.request())));
+        });
+    }
+
+    @Test
+    void allSkipsCopies() {
+        add("a", 100, "old");
+        trimAll();
+        member.idle(10);
+        assertEquals(100, member.count(RecordKind.COPY));
+        member.ask("XADD b 1 f new");
+
+        assertTrue(member.ask("READ 0 ALL").matches("\\*1 \\*6 (:\\d+ ){3}\\*2 \\$1 f \\$3 new \\$1 b \\$3 1-0"));
+    }
+
+    @Test
+    void replyThatHasStartedKeepsReadingTheOriginals() {
+        add("a", 50, VALUE);
+        final String whole = member.ask("XRANGE a - +");
+        final ReplicaClient reader = member.connect();
+        reader.mayHoldFiles = true;
+        reader.acceptUpTo(1);
+        reader.send("XRANGE a - +");
+        member.idle(1);
+
+        final long last = trimAll();
+        member.idle(10);
+        assertEquals(50, member.count(RecordKind.COPY));
+        assertEquals(50, member.count(RecordKind.MESSAGE));
+
+        reader.acceptUpTo(Long.MAX_VALUE);
+        reader.await();
+        assertEquals(whole, reader.replies());
+        member.idle(1);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
+    void logOfLiveMessagesIsCopiedNoFasterThanClientsWrite() {
+        retain(RETAIN_BYTES, 0, 0);
+        final long before = member.stream.lastSeq();
+        final int messages = 400;
+        add("a", messages, VALUE);
+        final String all = member.ask("XRANGE a - +");
+        member.idle(120);
+
+        // A client's message takes at most three records, and a copy at least one.
+        assertTrue(member.stream.lastSeq() - before < 2 * 3 * messages);
+        assertTrue(member.log.baseIndex() > 0);
+        assertAtRest();
+        assertEquals(all, member.ask("XRANGE a - +"));
+        assertTrue(member.ask("STATUS").contains(" kept_for:streams "));
+        assertEquals(1, member.notices.stream().filter(line -> line.contains("hold live messages")).count());
+    }
+
+    @Test
+    void creditOfALongTimeDoesNotKeepLiveMessagesCircling() {
+        retain(RETAIN_BYTES, 0, 0);
+        for (int i = 0; i < 200; i++) {
+            add("a MAXLEN 1", 20, VALUE);
+            member.idle(1);
+        }
+        add("a", 200, VALUE);
+        final long written = member.log.lastIndex();
+        member.idle(120);
+
+        assertAtRest();
+        assertTrue(member.log.lastIndex() - written < 4 * 3 * 200, () -> member.log.lastIndex() - written + " entries");
+    }
+
+    @Test
+    void lowDiskMovesEachMessageOnceUntilClientsWriteAgain() {
+        add("quiet", 100, VALUE);
+        add("large", 100, VALUE);
+        final long written = member.log.lastIndex();
+        member.disk.low(true);
+        retain(0, 0, FakeDisk.WANTED_FREE_BYTES);
+        member.idle(120);
+        assertAtRest();
+        assertTrue(member.log.baseIndex() > written - 50);
+
+        final long bytes = member.log.bytes();
+        member.number("DEL large");
+        member.idle(120);
+        assertTrue(member.log.bytes() < bytes * 3 / 4);
+        assertEquals(100, member.number("XLEN quiet"));
+    }
+
+    @Test
+    void trimThatAnEarlierLeaderAcceptedIsCompleted() {
+        add("a", 100, VALUE);
+        final long last = trimAll();
+        member.restart();
+        member.idle(20);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
+    void fullDiskIsFreedOfAFewSmallMessagesButNotFilledWithLargeOnes() {
+        member = new SingleMember(4 * MIB, TableLimits.DEFAULT);
+        member.ask("XADD small 1 f v");
+        add("dead MAXLEN 0", 50, "x".repeat(100_000));
+        add("large", 100, "x".repeat(100_000));
+        member.disk.free = MIB;
+        member.disk.isUsingReserve = true;
+
+        final long last = trimAll();
+        member.idle(5);
+        assertTrue(member.log.baseIndex() > 0);
+        assertTrue(member.count(RecordKind.COPY) < 15);
+
+        member.disk.low(false);
+        member.disk.isUsingReserve = false;
+        member.idle(10);
+        assertTrue(member.log.baseIndex() >= last);
+        assertEquals("*1 " + message("1-0", "v"), member.ask("XRANGE small - +"));
+    }
+
+    @Test
+    void largestMessagesMoveOnePerIterationAndFitAFrame() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT.withStreams(MIB, 2, 32));
+        final int payloadBytes = SingleMember.MAX_ENTRY_BYTES - 32 * 1024;
+        final String largest = "x".repeat(payloadBytes - MessageEntry.NAME_OFFSET - "a*2..$1..f..$1234567....".length());
+        member.assertError("TOOBIG", "XADD a * f x" + largest);
+        add("a", 250, "v");
+        add("a", 3, largest);
+        add("a", 3, "v");
+        final String all = member.ask("XRANGE a - +");
+
+        final long last = trimAll();
+        for (int i = 0; i < 2000; i++) {
+            final long before = member.log.bytes();
+            member.iterate();
+            assertTrue(member.log.bytes() - before < 3 * MIB / 2);
+        }
+
+        assertTrue(member.log.baseIndex() >= last);
+        assertTrue(all.equals(member.ask("XRANGE a - +")));
+        final int room = new PeerLimits(SingleMember.MAX_ENTRY_BYTES).maxFrameBytes() - AppendEntries.LENGTH;
+        int batchBytes = 0;
+        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1); cursor.index() <= member.log.lastIndex(); ) {
+            final LogRecord entry = member.log.reader().next(cursor);
+            batchBytes += entry.length();
+            assertTrue(batchBytes <= room);
+            batchBytes = entry.hasMore() ? batchBytes : 0;
+        }
+    }
+
+    @Test
+    void retentionByAgeDeletesFilesThatHaveOnlyMessages() {
+        retain(0, 10_000, 0);
+        member.ask("XADD quiet 1 f v");
+        final long first = member.log.lastIndex();
+        for (int second = 0; second < 25; second++) {
+            add("busy MAXLEN 1", 1, "v");
+            member.idle(1);
+        }
+
+        assertTrue(member.log.baseIndex() >= first);
+        assertEquals("*1 " + message("1-0", "v"), member.ask("XRANGE quiet - +"));
+        member.idle(60);
+        assertEquals("*0", member.ask("READ 0 ALL"));
+        assertAtRest();
+    }
+}
