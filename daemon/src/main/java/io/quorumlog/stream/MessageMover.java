@@ -7,7 +7,6 @@ import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Proposer;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -18,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class MessageMover {
     /** The payloads of one move, unless a single message is larger. */
-    private static final int MAX_MOVE_BYTES = 64 * 1024;
+    private static final int MAX_MOVE_BYTES = StreamWriter.SMALL_MESSAGE_BYTES;
 
     private final Proposer proposer;
     private final StreamReader reader;
@@ -65,7 +64,7 @@ final class MessageMover {
             passed += edge.total();
             level--;
         }
-        final Pointers list = level == 0 ? stream.newest : edge;
+        final Pointers list = level == 0 ? stream.newest.list() : edge;
         if (!moveBelow(list, stream.trimmed - passed, oldest, target, 0)) {
             return false;
         }
@@ -118,7 +117,6 @@ final class MessageMover {
 
     /** Collects verified payloads, and returns their total length. */
     private int read(final Pointers list, final int firstSlot, final long target) {
-        final MutableDirectBuffer payloads = writer.message();
         // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
         int limit = writer.maxMessageBytes();
         int bytes = 0;
@@ -135,7 +133,10 @@ final class MessageMover {
             if (message.payloadLength() > limit - bytes) {
                 break;
             }
-            payloads.putBytes(bytes, message.buffer(), LogRecord.HEADER_LENGTH, message.payloadLength());
+            if (lengths.isEmpty()) {
+                writer.chooseBuffer(message.payloadLength());
+            }
+            writer.message().putBytes(bytes, message.buffer(), LogRecord.HEADER_LENGTH, message.payloadLength());
             lengths.addInt(message.payloadLength());
             bytes += message.payloadLength();
             limit = Math.min(limit, MAX_MOVE_BYTES);

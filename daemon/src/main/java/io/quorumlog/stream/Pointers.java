@@ -14,7 +14,8 @@ import org.agrona.MutableDirectBuffer;
  */
 final class Pointers {
     static final int MAX_FAN_OUT = 16;
-    static final int MAX_POINTER_BYTES = 5 * Varints.MAX_LENGTH;
+    static final int MAX_MESSAGE_POINTER_BYTES = 4 * Varints.MAX_LENGTH;
+    static final int MAX_POINTER_BYTES = MAX_MESSAGE_POINTER_BYTES + Varints.MAX_LENGTH;
 
     private static final int MS = 0;
     private static final int SEQUENCE = 1;
@@ -117,11 +118,8 @@ final class Pointers {
         long sequence = 0;
         long index = 0;
         for (int slot = 0; slot < size; slot++) {
-            final long distance = index(slot) - index;
-            at = Varints.put(target, at, ms(slot) - ms);
-            at = Varints.put(target, at, sequence(slot) - (ms(slot) == ms ? sequence : 0));
-            at = Varints.put(target, at, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
-            at = Varints.put(target, at, count(slot));
+            final long sequenceStep = ms(slot) == ms ? sequence(slot) - sequence : sequence(slot);
+            at = encode(target, at, ms(slot) - ms, sequenceStep, index(slot) - index, count(slot));
             if (count(slot) > 1) {
                 at = Varints.put(target, at, index(slot) - oldest(slot));
             }
@@ -130,6 +128,20 @@ final class Pointers {
             index = index(slot);
         }
         return at;
+    }
+
+    /** Encodes a pointer's first four numbers, given its differences from the previous one. Returns the offset after them. */
+    static int encode(
+            final MutableDirectBuffer target,
+            final int offset,
+            final long msStep,
+            final long sequenceStep,
+            final long indexStep,
+            final long count) {
+        int at = Varints.put(target, offset, msStep);
+        at = Varints.put(target, at, sequenceStep);
+        at = Varints.put(target, at, (indexStep << 1) ^ (indexStep >> (Long.SIZE - 1)));
+        return Varints.put(target, at, count);
     }
 
     /** Adds the pointers that fill the rest of the input. */
