@@ -7,6 +7,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,6 +26,9 @@ public final class Cleaner {
 
     /** What a pass may write on a full disk. It is enough to release a file that a few small messages keep. */
     private static final long FULL_DISK_BYTES = 1 << 20;
+
+    /** The pause after a pass that has released nothing, for example because its copies were replaced. */
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Raft raft;
     private final ReplicaLog log;
@@ -47,7 +51,7 @@ public final class Cleaner {
     /** 0 between passes. */
     private int lastKeyLength;
 
-    private long term;
+    private long retryNs = Long.MIN_VALUE;
 
     // Of the current or last pass.
     private long releasedAtStart;
@@ -92,12 +96,7 @@ public final class Cleaner {
         if (!mayRun()) {
             return;
         }
-        if (raft.term() != term) {
-            term = raft.term();
-            lastKeyLength = 0;
-            releasedAtStart = 0;
-        }
-        if (lastKeyLength == 0 && !beginPass()) {
+        if (lastKeyLength == 0 && !beginPass(nowNs)) {
             return;
         }
         if (isAnyDiskLow.getAsBoolean()) {
@@ -106,6 +105,7 @@ public final class Cleaner {
         }
         if (!visitSlice(nowNs)) {
             lastKeyLength = 0;
+            retryNs = nowNs + RETRY_NS;
             janitor.hurry();
         }
     }
@@ -114,19 +114,19 @@ public final class Cleaner {
         return streams.count() > 0 && raft.acceptsControlEntries() && streams.isReady();
     }
 
-    private boolean beginPass() {
+    private boolean beginPass(final long nowNs) {
         final long released = log.releasedBefore();
         final long trimmed = log.firstIndex();
         if (released >= trimmed
-                || (released == releasedAtStart && target >= Math.min(trimmed, log.endOfClosedFile(released)))
+                || (released == releasedAtStart && nowNs < retryNs)
                 || (isAnyDiskLow.getAsBoolean() && log.hasFileToDelete())) {
             return false;
         }
-        releasedAtStart = released;
         target = Math.min(trimmed, log.endOfClosedFile(released + (trimmed - released) / BACKLOG_SHARE));
         if (target <= released) {
             return false; // The newest file can't be deleted.
         }
+        releasedAtStart = released;
         budget.capCredit();
         passBytes = 0;
         lastKey.putByte(0, StreamRow.TYPE);
@@ -162,6 +162,6 @@ public final class Cleaner {
 
     /** Whether the next iteration should not wait. */
     public boolean isBusy() {
-        return lastKeyLength > 0 && raft.term() == term && mayRun() && mayMove();
+        return lastKeyLength > 0 && mayRun() && mayMove();
     }
 }

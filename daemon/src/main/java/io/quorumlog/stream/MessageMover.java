@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class MessageMover {
     /** The payloads of one move, unless a single message is larger. */
-    private static final int MAX_MOVE_BYTES = StreamWriter.SMALL_MESSAGE_BYTES;
+    private static final int MAX_MOVE_BYTES = 64 * 1024;
 
     private final Proposer proposer;
     private final StreamReader reader;
@@ -132,9 +132,6 @@ final class MessageMover {
                     list.ms(slot));
             if (message.payloadLength() > limit - bytes) {
                 break;
-            }
-            if (lengths.isEmpty()) {
-                writer.chooseBuffer(message.payloadLength());
             }
             writer.message().putBytes(bytes, message.buffer(), LogRecord.HEADER_LENGTH, message.payloadLength());
             lengths.addInt(message.payloadLength());
