@@ -157,7 +157,7 @@ public final class Replica implements ReplicaPort {
         log.listen(table);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
-        janitor = new StreamJanitor(raft, log, table, streams);
+        janitor = new StreamJanitor(raft, log, table, streams, surroundings::onMessagesMissing);
         final DiskPressure disks = retention.disks();
         cleaner = new Cleaner(raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
         checkpointer =

@@ -19,6 +19,8 @@ public final class StreamJanitor {
 
     private final Raft raft;
     private final ReplicaLog log;
+    private final ReplicatedTable table;
+    private final Runnable onMessagesMissing;
     private final RowMap rows;
     private final Streams streams;
     private final StreamWriter writer;
@@ -37,7 +39,15 @@ public final class StreamJanitor {
     private long oldestInPass;
     private long oldest;
 
-    public StreamJanitor(final Raft raft, final ReplicaLog log, final ReplicatedTable table, final Streams streams) {
+    /** @param onMessagesMissing runs before a pass that removes {@link MissingMessages} */
+    public StreamJanitor(
+            final Raft raft,
+            final ReplicaLog log,
+            final ReplicatedTable table,
+            final Streams streams,
+            final Runnable onMessagesMissing) {
+        this.table = table;
+        this.onMessagesMissing = onMessagesMissing;
         this.raft = raft;
         this.log = log;
         this.streams = streams;
@@ -64,12 +74,12 @@ public final class StreamJanitor {
 
     /** Takes the next step, if one is due. No batch may be open. */
     public void onIteration(final long nowNs) {
-        if (streams.count() == 0) {
+        if (streams.count() == 0 && !table.awaitsRepair()) {
             lastKeyLength = 0;
             writer.nextExpiryMs = 0;
             return;
         }
-        if (!raft.acceptsControlEntries() || !streams.isReady()) {
+        if (!raft.acceptsControlEntries() || !table.isComplete()) {
             return;
         }
         if (raft.term() != term) {
@@ -81,6 +91,9 @@ public final class StreamJanitor {
         }
         if (lastKeyLength == 0 && (isHurried || nowNs >= notBeforeNs) && isDue()) {
             isHurried = false;
+            if (!table.isReady()) {
+                onMessagesMissing.run();
+            }
             lastKey.putByte(0, StreamRow.TYPE);
             lastKeyLength = 1;
             versionAtStart = rows.version();
@@ -91,6 +104,9 @@ public final class StreamJanitor {
         if (lastKeyLength > 0 && !visitSlice()) {
             lastKeyLength = 0;
             oldest = oldestInPass;
+            if (table.awaitsRepair() && oldest > log.baseIndex()) {
+                writer.endRepair();
+            }
             // Without an older message, the result is only the pass's own start, which a later pass improves.
             versionAtStart = oldest == startIndex ? -1 : versionAtStart;
             notBeforeNs = nowNs + PAUSE_NS;
@@ -99,6 +115,7 @@ public final class StreamJanitor {
 
     private boolean isDue() {
         return writer.nextExpiryMs == 0
+                || !table.isReady()
                 || streams.isDue(writer.nextExpiryMs)
                 || (log.nextFirstIndex() > log.neededFrom() && rows.version() != versionAtStart);
     }
@@ -122,6 +139,10 @@ public final class StreamJanitor {
 
     private void visit(final StreamRow stream) {
         writer.expireAt(stream.expiresAtMs);
+        if (!table.isReady() && !removeMissing()) {
+            oldestInPass = 0;
+            return;
+        }
         if (stream.length == 0) {
             return;
         }
@@ -134,6 +155,21 @@ public final class StreamJanitor {
             }
         }
         oldestInPass = Math.min(oldestInPass, stream.oldestIndex);
+    }
+
+    /** Returns false if the change can't be appended now. */
+    private boolean removeMissing() {
+        final long missing = MissingMessages.count(streams.tree(), streams.reader(), log.baseIndex());
+        if (missing == 0) {
+            return true;
+        }
+        if (!writer.reserveChange()) {
+            return false;
+        }
+        writer.trim(missing);
+        writer.store();
+        writer.endBatch();
+        return true;
     }
 
     /** Whether the next iteration should not wait. */
