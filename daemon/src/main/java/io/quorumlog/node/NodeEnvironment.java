@@ -121,7 +121,7 @@ record NodeEnvironment(
 
     @Override
     public void onMessagesMissing() {
-        LOG.error("streams lose their oldest messages, because this log was cut off before the entries that had removed"
+        LOG.error("streams lose their oldest messages, because this log was cut off before the entries that had removed or moved"
                 + " them, and their files are already deleted. All other messages stay");
     }
 

@@ -2,7 +2,7 @@ package io.quorumlog.stream;
 
 /**
  * Finds the messages whose files are gone. A leader meets them only if its log was cut off after damage or the loss of a
- * majority: the entries that removed the messages are lost, but retention had already deleted their files.
+ * majority: the entries that removed or moved the messages are lost, but retention had already deleted their files.
  */
 final class MissingMessages {
     private MissingMessages() {}
@@ -29,5 +29,22 @@ final class MissingMessages {
             }
         }
         return first - tree.first();
+    }
+
+    /**
+     * The rank of the oldest live message, which is missing, or of the first one under its missing node. The tree's first
+     * live message must be present. That happens if the cleaner has moved it, and the log was cut off before later moves.
+     */
+    static long innerRank(final StreamTree tree, final StreamReader reader, final long oldest, final long baseIndex) {
+        Pointers list = tree.root;
+        long rank = 0;
+        while (true) {
+            final int slot = OldestMessage.slotOf(oldest, list, tree.first() - rank);
+            rank += list.totalBefore(slot);
+            if (list.index(slot) <= baseIndex) {
+                return rank;
+            }
+            list = reader.node(list.index(slot));
+        }
     }
 }

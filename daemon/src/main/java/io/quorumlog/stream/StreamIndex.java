@@ -87,40 +87,47 @@ final class StreamIndex {
         stream.height = Math.max(stream.height, level);
     }
 
-    /** Removes a live message. Appends at most one node per level, and stores one level. */
-    void remove(final StreamRow stream, final long rank) {
+    /**
+     * Removes a live message. Appends at most one node per level, and stores one level.
+     *
+     * @param lostUpTo a node up to this index is not read, but removed with all its messages
+     * @return the number of messages removed
+     */
+    long remove(final StreamRow stream, final long rank, final long lostUpTo) {
         long rest = rank;
         for (int level = stream.height; level > 0; level--) {
             final long total = addLevel(stream, level, edge.clear()).total();
             if (rest < total) {
-                removeBelow(edge, rest, 0);
+                final long removed = removeBelow(edge, rest, lostUpTo, 0);
                 store(stream, level, edge);
-                return;
+                return removed;
             }
             rest -= total;
         }
-        removeBelow(stream.newest.list(), rest, 0);
+        return removeBelow(stream.newest.list(), rest, lostUpTo, 0);
     }
 
-    private void removeBelow(final Pointers list, final long rank, final int depth) {
+    private long removeBelow(final Pointers list, final long rank, final long lostUpTo, final int depth) {
         int slot = 0;
         long rest = rank;
         while (rest >= list.count(slot)) {
             rest -= list.count(slot++);
         }
-        if (list.count(slot) == 1) {
+        final long count = list.count(slot);
+        if (count == 1 || list.index(slot) <= lostUpTo) {
             list.remove(slot);
-            return;
+            return count;
         }
         if (depth == path.size()) {
             path.add(new Pointers());
         }
         final Pointers child = path.get(depth).clear().addAll(reader.node(list.index(slot)));
-        removeBelow(child, rest, depth + 1);
+        final long removed = removeBelow(child, rest, lostUpTo, depth + 1);
         // A node with one pointer is replaced by that pointer, so a count of 1 always means a message.
         final int last = child.size() - 1;
         final long index = last == 0 ? child.index(0) : appendNode(child);
-        list.set(slot, child.ms(last), child.sequence(last), index, list.count(slot) - 1, child.oldest());
+        list.set(slot, child.ms(last), child.sequence(last), index, count - removed, child.oldest());
+        return removed;
     }
 
     /** Removes all messages. */

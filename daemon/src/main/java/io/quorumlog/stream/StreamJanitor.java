@@ -139,7 +139,7 @@ public final class StreamJanitor {
 
     private void visit(final StreamRow stream) {
         writer.expireAt(stream.expiresAtMs);
-        if (!table.isReady() && !removeMissing()) {
+        if (!table.isReady() && !(removeMissing() && removeInnerMissing(stream))) {
             oldestInPass = 0;
             return;
         }
@@ -169,6 +169,23 @@ public final class StreamJanitor {
         writer.trim(missing);
         writer.store();
         writer.endBatch();
+        return true;
+    }
+
+    private boolean removeInnerMissing(final StreamRow stream) {
+        final long base = log.baseIndex();
+        while (stream.length > 0) {
+            final long oldestIndex = oldestMessage.search(stream);
+            if (oldestIndex > base) {
+                break;
+            }
+            if (!writer.reserveRemove(1)) {
+                return false;
+            }
+            writer.removeInner(MissingMessages.innerRank(streams.tree(), streams.reader(), oldestIndex, base), base);
+            writer.store();
+            writer.endBatch();
+        }
         return true;
     }
 

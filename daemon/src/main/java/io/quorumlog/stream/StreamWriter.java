@@ -122,13 +122,17 @@ public final class StreamWriter {
         if (rank == stream.trimmed) {
             trim(1);
         } else {
-            index.remove(stream, rank);
-            stream.length--;
-            stream.oldestIndex = StreamRow.UNKNOWN;
+            removeInner(rank, 0);
         }
         if (id.compare(stream.maxDeletedId) > 0) {
             stream.maxDeletedId.set(id);
         }
+    }
+
+    /** See {@link StreamIndex#remove}. The message is not the first live one. */
+    void removeInner(final long rank, final long lostUpTo) {
+        stream.length -= index.remove(stream, rank, lostUpTo);
+        stream.oldestIndex = StreamRow.UNKNOWN;
     }
 
     /** No live message may be above {@code lastId}. */

@@ -11,10 +11,14 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.StreamModel.Step;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,6 +263,33 @@ class CleanerTest {
             assertTrue(batchBytes <= room);
             batchBytes = entry.hasMore() ? batchBytes : 0;
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 16})
+    void logThatIsCutOffAmongTheCopiesKeepsTheMessagesOnBothSidesOfTheGap(final int fanOut) {
+        member = small(fanOut);
+        IntStream.rangeClosed(1, 150).forEach(id -> member.ask("XADD a MAXLEN 140 " + id + " f " + VALUE));
+        final long last = member.number("APPEND last");
+        member.ask("TRIM " + (last + 1), "XADD a 151 f " + VALUE, "XADD a 152 f " + VALUE);
+        member.idle(10);
+        final int[] files = member.stream.fileNumbers();
+        member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
+
+        final SortedSet<Long> onDisk = new TreeSet<>();
+        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1); cursor.index() <= member.log.lastIndex(); ) {
+            final LogRecord entry = member.log.reader().next(cursor);
+            if (RecordKind.isMessageOrCopy(entry.kind())) {
+                onDisk.add(MessageEntry.ms(entry));
+            }
+        }
+        assertTrue(onDisk.contains(11L) && !onDisk.contains(140L) && onDisk.contains(152L), onDisk::toString);
+        assertEquals(
+                onDisk.stream()
+                        .map(id -> message(id + "-0", VALUE))
+                        .collect(Collectors.joining(" ", "*" + onDisk.size() + " ", "")),
+                member.ask("XRANGE a - +"));
+        assertEquals(onDisk.size(), member.number("XLEN a"));
     }
 
     @Test

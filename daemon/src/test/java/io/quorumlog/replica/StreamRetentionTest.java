@@ -280,10 +280,13 @@ class StreamRetentionTest {
 
     @Test
     void logThatIsCutOffKeepsTheMessagesWhoseFilesRemain() {
+        final long[] indexes = new long[201];
         for (int i = 1; i <= 200; i++) {
+            indexes[i] = member.log.lastIndex();
             member.ask("XADD a MAXLEN 100 " + i + " f " + "x".repeat(1000), "XDEL a " + (i % 9 == 0 ? i - 7 : 0));
             if (i % 10 == 0) {
-                member.ask("XADD b MAXLEN 1 " + i + " f v", "TRIM " + (member.replica.commitIndex() + 1));
+                // Shortly before the oldest live message, so that the cleaner moves none.
+                member.ask("XADD b MAXLEN 1 " + i + " f v", "TRIM " + indexes[Math.max(1, i - 114)]);
                 member.idle(2);
             }
         }
