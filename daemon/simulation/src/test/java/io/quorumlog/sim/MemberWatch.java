@@ -23,6 +23,7 @@ final class MemberWatch {
     private boolean hasLostEntries;
     private boolean copied;
     private long membershipIndex;
+    private long copyIndex;
 
     MemberWatch(final Simulation simulation, final int member) {
         this.simulation = simulation;
@@ -40,9 +41,17 @@ final class MemberWatch {
         if (RecordKind.isEntry(record.kind())
                 && record.index() <= simulation.invariants().member(member).lastIndex()) {
             simulation.reached(Outcome.ENTRY_SUPERSEDED);
+            if (record.index() <= copyIndex) {
+                copyIndex = 0;
+                simulation.reached(Outcome.MOVE_SUPERSEDED);
+            }
             if (record.index() <= membershipIndex) {
                 simulation.reached(Outcome.CHANGE_SUPERSEDED);
             }
+        }
+        if (record.kind() == RecordKind.COPY) {
+            copyIndex = record.index();
+            simulation.reached(Outcome.MESSAGE_MOVED);
         }
         simulation.trace(member, writing(record.kind()), 0, record.index(), record.term(), null);
         simulation.invariants().onRecord(member, record);
@@ -77,6 +86,7 @@ final class MemberWatch {
             case RecordKind.TABLE -> "writes table entry";
             case RecordKind.CHECKPOINT -> "writes checkpoint";
             case RecordKind.MESSAGE -> "writes message";
+            case RecordKind.COPY -> "writes copy";
             case RecordKind.NODE -> "writes index node";
             case RecordKind.FILE_STATE -> "writes file state";
             case RecordKind.HARD_STATE -> "writes hard state, commit@term";

@@ -106,6 +106,9 @@ enum Outcome {
 
     MESSAGE_ADDED,
     MESSAGE_DELETED,
+    MESSAGE_MOVED,
+    /** Another leader's entry took the place of a copy. */
+    MOVE_SUPERSEDED,
     TRIMMED_BY_MINID,
     STREAM_EXPIRED,
     ALL_STREAMS_DELETED,

@@ -305,6 +305,7 @@ final class Simulation {
         if (invariants.streams().expired() > 0) {
             reached(Outcome.STREAM_EXPIRED);
         }
+        CleanerLiveness.check(this);
         if (seed % 2 == 0) {
             new StreamComeback(this).run();
         }

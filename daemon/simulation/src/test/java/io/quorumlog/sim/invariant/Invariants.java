@@ -34,6 +34,7 @@ public final class Invariants {
     private final OnceIsOnce writers = new OnceIsOnce(committed, tables);
     private final StreamsAreLinearizable streams = new StreamsAreLinearizable(committed, tables);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
+    private final PointersResolve pointers = new PointersResolve(committed, tables, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
     private final Memberships memberships;
@@ -75,6 +76,7 @@ public final class Invariants {
             new CheckpointIsKept(),
             tables,
             writers,
+            pointers, // Before the streams change.
             streams,
             messages,
         };
@@ -226,6 +228,7 @@ public final class Invariants {
     public void onTable(final int id, final RowMap rows, final long baseIndex) {
         tables.check(member(id), rows);
         messages.onReadyTable(member(id), baseIndex);
+        pointers.onReadyTable(member(id), baseIndex);
     }
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -36,6 +37,10 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             return new Message(rest.substring(0, nameLength), id, lines[2], lines[4], entry.index());
         }
 
+        Message at(final long otherIndex) {
+            return new Message(stream, id, trimming, value, otherIndex);
+        }
+
         /** As {@link AllIsInLogOrder#text} shows them. */
         public String fields() {
             return "[" + trimming + " " + value + "]";
@@ -60,6 +65,11 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             all.subList(0, Math.max(0, all.size() - Integer.parseInt(message.trimming()))).clear();
         }
         return new ObservedStream(message.id(), all, expiresAtMs);
+    }
+
+    ObservedStream movedTo(final Message copy) {
+        return new ObservedStream(
+                lastId, messages.stream().map(each -> each.id().equals(copy.id()) ? copy : each).toList(), expiresAtMs);
     }
 
     ObservedStream without(final Predicate<Message> isRemoved) {
@@ -101,6 +111,11 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
                     .put((byte) level);
             flatten(ByteBuffer.wrap(rows.getOrDefault(key.array(), new byte[0])), log, indexes);
         }
+        if (next(row) > 0) { // The number of pointers, and the last one's ID and index.
+            next(row);
+            next(row);
+            next(row);
+        }
         flatten(row, log, indexes);
         final List<Message> live = indexes.stream()
                 .skip(fields[6])
@@ -120,7 +135,12 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             if (next(pointers) == 1) {
                 indexes.add(index);
             } else {
+                final long oldest = index - next(pointers);
+                final int first = indexes.size();
                 flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), log, indexes);
+                if (oldest != Collections.min(indexes.subList(first, indexes.size()))) {
+                    throw new BrokenInvariant("PointersResolve", "the oldest message of node " + index + " is not " + oldest);
+                }
             }
         }
     }

@@ -129,6 +129,11 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.put(message.stream(), before.with(message));
             states.add(next);
+        } else if (entry.kind() == RecordKind.COPY) {
+            final Message copy = Message.of(entry);
+            final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
+            next.computeIfPresent(copy.stream(), (name, stream) -> stream.movedTo(copy));
+            states.add(next);
         } else if ((!added.isEmpty() || !changes.isEmpty())
                 && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
             states.add(ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry));

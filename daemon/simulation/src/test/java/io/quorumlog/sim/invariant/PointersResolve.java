@@ -1,0 +1,54 @@
+package io.quorumlog.sim.invariant;
+
+import io.quorumlog.codec.record.RecordKind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * In a ready table, every live pointer leads to an entry in the member's own files, even if the rows are not committed.
+ * Only messages that a committed trim has passed are copied.
+ */
+final class PointersResolve extends SimulationInvariant {
+    private final CommittedLog committed;
+    private final TableIsReplay tables;
+
+    /** The end and the base of each member's log at its last check. */
+    private final Map<Integer, List<Long>> checked = new HashMap<>();
+
+    private final StreamsAreLinearizable streams;
+
+    PointersResolve(final CommittedLog committed, final TableIsReplay tables, final StreamsAreLinearizable streams) {
+        this.committed = committed;
+        this.tables = tables;
+        this.streams = streams;
+    }
+
+    @Override
+    void onCommitted(final ObservedEntry entry) {
+        if (entry.kind() == RecordKind.COPY) {
+            final ObservedStream.Message copy = ObservedStream.Message.of(entry);
+            final long trimmed = committed.trimmedBefore(committed.lastIndex());
+            if (streams.stream(streams.now(), copy.stream()).messages().stream()
+                    .noneMatch(each -> each.at(copy.index()).equals(copy) && each.index() < trimmed)) {
+                throw broken(copy + " is not a copy of a live message before " + trimmed);
+            }
+        }
+    }
+
+    void onReadyTable(final ObservedMember member, final long baseIndex) {
+        final List<Long> position = List.of(member.lastIndex(), member.lastTerm(), baseIndex);
+        if (baseIndex == 0 || member.endsWithinBatch() || position.equals(checked.put(member.id(), position))) {
+            return;
+        }
+        // Nodes are newer than their messages. Those without a live message may be gone, and are committed.
+        final Map<String, ObservedStream> all = ObservedStream.all(
+                tables.rowsAfter(member.lastIndex(), member.lastTerm()),
+                index -> index > baseIndex ? member.entry(index) : committed.entry(index));
+        all.forEach((name, stream) -> {
+            if (stream.lowestIndex() <= baseIndex) {
+                throw broken(member + " lacks the entries up to " + baseIndex + ", but " + name + " is " + stream);
+            }
+        });
+    }
+}
