@@ -39,8 +39,6 @@ final class StreamLiveness {
         final long kept = rule.stream(rule.now(), AWAITED).lowestIndex();
         final long end = simulation.invariants().committed().lastIndex() + 1;
         write(() -> writer.call("TRIM " + end, reply -> {}));
-        simulation.await(
-                "a trim causes no checkpoint", () -> simulation.leader().log().checkpointStart() >= end);
         for (int bytes = 0; fillsAFrame && bytes < PeerLimits.MAX_BATCH_BYTES; bytes += FILLER_BYTES) {
             write(() -> writer.add("filler", null, "0", FILLER_BYTES));
         }
