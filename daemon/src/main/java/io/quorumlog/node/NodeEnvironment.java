@@ -121,8 +121,9 @@ record NodeEnvironment(
 
     @Override
     public void onMessagesMissing() {
-        LOG.error("streams lose their oldest messages, because this log was cut off before the entries that had removed or moved"
-                + " them, and their files are already deleted. All other messages stay");
+        LOG.error(
+                "streams lose their oldest messages, because this log was cut off before the entries that had removed or moved"
+                        + " them, and their files are already deleted. All other messages stay");
     }
 
     @Override

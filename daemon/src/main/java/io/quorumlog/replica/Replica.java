@@ -159,7 +159,8 @@ public final class Replica implements ReplicaPort {
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         janitor = new StreamJanitor(raft, log, table, streams, surroundings::onMessagesMissing);
         final DiskPressure disks = retention.disks();
-        cleaner = new Cleaner(raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
+        cleaner = new Cleaner(
+                raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
         checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         freshReads = new FreshReads(config, raft, trace, levels, transport);

@@ -79,7 +79,11 @@ final class MessageMover {
             final Pointers list, final long trimmed, final long oldest, final long target, final int depth) {
         final int slot = OldestMessage.slotOf(oldest, list, trimmed);
         if (list.count(slot) == 1) {
-            Invariant.check(list.index(slot) == oldest, "a stream lacks its oldest message (found, oldest)", list.index(slot), oldest);
+            Invariant.check(
+                    list.index(slot) == oldest,
+                    "a stream lacks its oldest message (found, oldest)",
+                    list.index(slot),
+                    oldest);
             return copy(list, slot, target, depth);
         }
         if (depth == path.size()) {

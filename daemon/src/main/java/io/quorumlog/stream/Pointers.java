@@ -93,7 +93,8 @@ final class Pointers {
         return this;
     }
 
-    void set(final int slot, final long ms, final long sequence, final long index, final long count, final long oldest) {
+    void set(
+            final int slot, final long ms, final long sequence, final long index, final long count, final long oldest) {
         values[slot * FIELDS + MS] = ms;
         values[slot * FIELDS + SEQUENCE] = sequence;
         values[slot * FIELDS + INDEX] = index;

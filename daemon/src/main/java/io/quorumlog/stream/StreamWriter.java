@@ -1,12 +1,12 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -169,7 +169,11 @@ class CleanerTest {
         assertAtRest();
         assertEquals(all, member.ask("XRANGE a - +"));
         assertTrue(member.ask("STATUS").contains(" kept_for:streams "));
-        assertEquals(1, member.notices.stream().filter(line -> line.contains("hold live messages")).count());
+        assertEquals(
+                1,
+                member.notices.stream()
+                        .filter(line -> line.contains("hold live messages"))
+                        .count());
     }
 
     @Test
@@ -239,7 +243,8 @@ class CleanerTest {
     void largestMessagesMoveOnePerIterationAndFitAFrame() {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT.withStreams(MIB, 2, 32));
         final int payloadBytes = SingleMember.MAX_ENTRY_BYTES - 32 * 1024;
-        final String largest = "x".repeat(payloadBytes - MessageEntry.NAME_OFFSET - "a*2..$1..f..$1234567....".length());
+        final String largest =
+                "x".repeat(payloadBytes - MessageEntry.NAME_OFFSET - "a*2..$1..f..$1234567....".length());
         member.assertError("TOOBIG", "XADD a * f x" + largest);
         add("a", 250, "v");
         add("a", 3, largest);
@@ -257,7 +262,8 @@ class CleanerTest {
         assertTrue(all.equals(member.ask("XRANGE a - +")));
         final int room = new PeerLimits(SingleMember.MAX_ENTRY_BYTES).maxFrameBytes() - AppendEntries.LENGTH;
         int batchBytes = 0;
-        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1); cursor.index() <= member.log.lastIndex(); ) {
+        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1);
+                cursor.index() <= member.log.lastIndex(); ) {
             final LogRecord entry = member.log.reader().next(cursor);
             batchBytes += entry.length();
             assertTrue(batchBytes <= room);
@@ -277,7 +283,8 @@ class CleanerTest {
         member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
 
         final SortedSet<Long> onDisk = new TreeSet<>();
-        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1); cursor.index() <= member.log.lastIndex(); ) {
+        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1);
+                cursor.index() <= member.log.lastIndex(); ) {
             final LogRecord entry = member.log.reader().next(cursor);
             if (RecordKind.isMessageOrCopy(entry.kind())) {
                 onDisk.add(MessageEntry.ms(entry));

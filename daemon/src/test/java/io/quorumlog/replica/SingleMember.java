@@ -1,19 +1,16 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.node.offline.SurvivorBatch;
-import io.quorumlog.codec.record.MembersEntry;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import io.quorumlog.codec.record.RecordKind;
-import org.agrona.concurrent.UnsafeBuffer;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.node.offline.SurvivorBatch;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;

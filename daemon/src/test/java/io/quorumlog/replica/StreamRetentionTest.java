@@ -1,21 +1,21 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.log.format.RecordStream;
-import io.quorumlog.codec.record.MessageEntry;
-import io.quorumlog.codec.record.LogRecord;
-import java.util.regex.Pattern;
-import java.util.Collections;
-import java.util.ArrayList;
-import java.util.List;
 import static io.quorumlog.replica.StreamModel.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.stream.StreamRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -63,7 +63,8 @@ final class CleanerIT {
         boolean isKillDue = kills;
         for (long left = ROUND_BYTES / (PIPELINE * PADDING.length); left > 0; left--) {
             write("value " + quiet.size());
-            if (isKillDue && (left == 1 || "streams".equals(cluster.status(leader).get("kept_for")))) {
+            if (isKillDue
+                    && (left == 1 || "streams".equals(cluster.status(leader).get("kept_for")))) {
                 isKillDue = false;
                 disconnect();
                 cluster.kill(leader);
@@ -95,7 +96,8 @@ final class CleanerIT {
             for (int i = 0; i <= PIPELINE; i++) {
                 reply = client.receive();
             }
-            if (!(reply instanceof RespClient.Failure failure) || failure.message().contains("equal or smaller")) {
+            if (!(reply instanceof RespClient.Failure failure)
+                    || failure.message().contains("equal or smaller")) {
                 return true;
             }
             refusals += failure.message().startsWith("OOM") ? 1 : 0;

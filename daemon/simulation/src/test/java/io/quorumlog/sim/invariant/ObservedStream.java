@@ -70,7 +70,11 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
 
     ObservedStream movedTo(final Message copy) {
         return new ObservedStream(
-                lastId, messages.stream().map(each -> each.id().equals(copy.id()) ? copy : each).toList(), expiresAtMs);
+                lastId,
+                messages.stream()
+                        .map(each -> each.id().equals(copy.id()) ? copy : each)
+                        .toList(),
+                expiresAtMs);
     }
 
     ObservedStream without(final Predicate<Message> isRemoved) {
@@ -142,7 +146,8 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
                 final int first = indexes.size();
                 flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), log, indexes);
                 if (oldest != Collections.min(indexes.subList(first, indexes.size()))) {
-                    throw new BrokenInvariant("PointersResolve", "the oldest message of node " + index + " is not " + oldest);
+                    throw new BrokenInvariant(
+                            "PointersResolve", "the oldest message of node " + index + " is not " + oldest);
                 }
             }
         }

@@ -31,7 +31,9 @@ public final class StreamChange {
 
     /** The leader's wall clock when it decided this, which may be behind the log's timestamps. */
     long timeMs(final Map<String, ObservedStream> after, final long timestampMs) {
-        final long expiresAtMs = words[0].equals("PEXPIRE") ? after.getOrDefault(words[1], ObservedStream.MISSING).expiresAtMs() : 0;
+        final long expiresAtMs = words[0].equals("PEXPIRE")
+                ? after.getOrDefault(words[1], ObservedStream.MISSING).expiresAtMs()
+                : 0;
         return expiresAtMs == 0 ? timestampMs : Math.min(timestampMs, expiresAtMs - Long.parseLong(words[2]));
     }
 

@@ -154,7 +154,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final ObservedEntry entry) {
         boolean isExplained = before.equals(after);
         for (final StreamChange change : changes) {
-            final boolean fits = change.apply(before, change.timeMs(after, entry.timestampMs())).equals(after);
+            final boolean fits = change.apply(before, change.timeMs(after, entry.timestampMs()))
+                    .equals(after);
             change.fitsAnEntry |= fits;
             isExplained |= fits;
         }
