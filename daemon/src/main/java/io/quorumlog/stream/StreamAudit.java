@@ -46,7 +46,7 @@ public final class StreamAudit {
             decodeNode(entry);
             checkList(entry.index());
             check(list.size() >= 2, "node ", entry.index(), " has fewer than two pointers");
-        } else if (entry.kind() == RecordKind.MESSAGE) {
+        } else if (RecordKind.isMessageOrCopy(entry.kind())) {
             check(hasFields(entry), "message ", entry.index(), " has malformed fields");
         }
     }
@@ -129,7 +129,11 @@ public final class StreamAudit {
             checksum -= hash(index, list.ms(list.size() - 1), list.sequence(list.size() - 1), list.total());
             wantLive(Math.max(0, trimmed.remove(index)));
         } else {
-            check(entry.kind() == RecordKind.MESSAGE, "a stream points to entry ", index, ", which is not a message");
+            check(
+                    RecordKind.isMessageOrCopy(entry.kind()),
+                    "a stream points to entry ",
+                    index,
+                    ", which is not a message");
             checksum -= hash(index, MessageEntry.ms(entry), MessageEntry.sequence(entry), 1);
             liveMessages++;
         }

@@ -74,6 +74,7 @@ class StreamReportsTest {
         member.number("TRIM " + (member.replica.commitIndex() + 1));
         member.idle(8);
         assertTrue(member.log.baseIndex() > 0);
+        assertTrue(member.count(RecordKind.COPY) > 0);
         assertTrue(verify(member).endsWith("streams 3, with 50 live messages, all found"), verify(member));
     }
 
