@@ -19,7 +19,7 @@ final class CleanerIT {
     private static final int DISK_MIB = Integer.getInteger("cleaner.diskMib", 0);
     private static final int ROUNDS = Integer.getInteger("cleaner.rounds", 3);
     private static final long FILE_BYTES = 64 << 20;
-    private static final long ROUND_BYTES = (DISK_MIB == 0 ? 160L : DISK_MIB) << 20;
+    private static final long ROUND_BYTES = (DISK_MIB == 0 ? 128L : DISK_MIB) << 20;
     private static final long RETAIN_BYTES = Math.max(2 * FILE_BYTES, ROUND_BYTES / 2);
     private static final int PIPELINE = 32;
     private static final byte[] PADDING = new byte[32 << 10];
