@@ -27,6 +27,7 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.Cleaner;
 import io.quorumlog.stream.Groups;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.StreamJanitor;
@@ -77,6 +78,7 @@ public final class Replica implements ReplicaPort {
     private final Checkpointer checkpointer;
     private final Streams streams;
     private final StreamJanitor janitor;
+    private final Cleaner cleaner;
     private final IdmpSweeper idmpSweeper;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
@@ -159,6 +161,9 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         janitor = new StreamJanitor(raft, log, table, streams, surroundings::onMessagesMissing);
+        final DiskPressure disks = retention.disks();
+        cleaner = new Cleaner(
+                raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
         checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
         idmpSweeper = new IdmpSweeper(raft, table, proposer, streams);
@@ -361,6 +366,7 @@ public final class Replica implements ReplicaPort {
         table.onIteration();
         idmpSweeper.onIteration(nowNs);
         janitor.onIteration(nowNs);
+        cleaner.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
@@ -368,7 +374,11 @@ public final class Replica implements ReplicaPort {
             if (retention.disks().isAnyNearlyFull()) {
                 checkpointer.hurry();
             }
+            if (retention.takeUrgency()) {
+                cleaner.hurry();
+            }
         }
+        cleaner.ignoreWrites();
         levels.onIteration(raft, retention, nowNs);
         membershipChanges.onIteration(nowNs);
         if (nowNs >= markDeadlineNs) {
@@ -421,7 +431,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy() || idmpSweeper.isBusy()) {
+        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy() || cleaner.isBusy() || idmpSweeper.isBusy()) {
             return nowNs;
         }
         return Math.min(

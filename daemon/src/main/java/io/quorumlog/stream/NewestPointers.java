@@ -48,7 +48,7 @@ final class NewestPointers {
 
     void add(final long ms, final long sequence, final long index) {
         if (isDecoded) {
-            decoded.add(ms, sequence, index, 1);
+            decoded.add(ms, sequence, index, 1, index);
             return;
         }
         final long sequenceStep = ms == lastMs ? sequence - lastSequence : sequence;
@@ -105,6 +105,6 @@ final class NewestPointers {
 
     /** An upper bound on what {@link #write} writes, even with one more pointer. */
     int maxBytes() {
-        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_POINTER_BYTES + GROWTH_BYTES;
+        return MAX_SUMMARY_BYTES + (size() + 1) * Pointers.MAX_MESSAGE_POINTER_BYTES + GROWTH_BYTES;
     }
 }

@@ -24,12 +24,14 @@ public final class StreamJanitor {
     private final RowMap rows;
     private final Streams streams;
     private final StreamWriter writer;
+    private final OldestMessage oldestMessage;
     private final Row row = new Row();
     private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
 
     /** 0 between passes. */
     private int lastKeyLength;
 
+    private boolean isHurried;
     private long term;
     private long notBeforeNs = Long.MIN_VALUE;
     private long versionAtStart;
@@ -51,6 +53,12 @@ public final class StreamJanitor {
         this.streams = streams;
         rows = table.rows();
         writer = streams.writer();
+        oldestMessage = new OldestMessage(streams.index(), streams.reader());
+    }
+
+    /** Lets the next pass start without a pause, because messages have moved. */
+    void hurry() {
+        isHurried = true;
     }
 
     /**
@@ -81,7 +89,8 @@ public final class StreamJanitor {
             versionAtStart = -1;
             writer.nextExpiryMs = 0;
         }
-        if (lastKeyLength == 0 && nowNs >= notBeforeNs && isDue()) {
+        if (lastKeyLength == 0 && (isHurried || nowNs >= notBeforeNs) && isDue()) {
+            isHurried = false;
             if (!table.isReady()) {
                 onMessagesMissing.run();
             }
@@ -130,7 +139,7 @@ public final class StreamJanitor {
 
     private void visit(final StreamRow stream) {
         writer.expireAt(stream.expiresAtMs);
-        if (!table.isReady() && !removeMissing()) {
+        if (!table.isReady() && !(removeMissing() && removeInnerMissing(stream))) {
             oldestInPass = 0;
             return;
         }
@@ -138,7 +147,7 @@ public final class StreamJanitor {
             return;
         }
         if (stream.oldestIndex == StreamRow.UNKNOWN) {
-            stream.oldestIndex = streams.tree().find(stream.trimmed);
+            stream.oldestIndex = oldestMessage.search(stream);
             // Stored, so that later passes read nothing for a quiet stream. A full disk must not stop the pass.
             if (writer.reserveChange()) {
                 writer.store();
@@ -160,6 +169,23 @@ public final class StreamJanitor {
         writer.trim(missing);
         writer.store();
         writer.endBatch();
+        return true;
+    }
+
+    private boolean removeInnerMissing(final StreamRow stream) {
+        final long base = log.baseIndex();
+        while (stream.length > 0) {
+            final long oldestIndex = oldestMessage.search(stream);
+            if (oldestIndex > base) {
+                break;
+            }
+            if (!writer.reserveRemove(1)) {
+                return false;
+            }
+            writer.removeInner(MissingMessages.innerRank(streams.tree(), streams.reader(), oldestIndex, base), base);
+            writer.store();
+            writer.endBatch();
+        }
         return true;
     }
 

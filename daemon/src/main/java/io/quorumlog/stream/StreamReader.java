@@ -103,7 +103,8 @@ public final class StreamReader {
         log.reader().moveTo(cursor, index);
         final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
         seeks += Math.max(isSearch ? 1 : 0, log.reader().diskReads() - readsBefore);
-        Invariant.check(entry.kind() == kind, "a stream points to another kind (index, kind)", index, entry.kind());
+        final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
+        Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
         return entry;
     }
 

@@ -24,7 +24,7 @@ public final class StreamWriter {
     private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
 
     /** Larger messages are assembled outside the heap, which connections may have filled. */
-    private static final int SMALL_MESSAGE_BYTES = 64 * 1024;
+    static final int SMALL_MESSAGE_BYTES = 64 * 1024;
 
     private final ReplicaLog log;
     private final Proposer proposer;
@@ -82,10 +82,15 @@ public final class StreamWriter {
 
     /** Covers one {@link #add}, one {@link #trim}, and other effects. Returns false if Raft accepts nothing now. */
     public boolean reserveAdd(final int payloadLength, final int otherEffectBytes) {
-        message = payloadLength <= SMALL_MESSAGE_BYTES ? smallMessage : largeMessage();
+        chooseBuffer(payloadLength);
         final int nodes = index.nodesForAdd(stream);
         final int listBytes = nodes * index.maxListBytes();
         return proposer.reserve(1 + nodes, payloadLength + listBytes, listBytes + changeBytes() + otherEffectBytes);
+    }
+
+    /** Makes {@link #message()} large enough. */
+    void chooseBuffer(final int payloadLength) {
+        message = payloadLength <= SMALL_MESSAGE_BYTES ? smallMessage : largeMessage();
     }
 
     private UnsafeBuffer largeMessage() {
@@ -153,12 +158,17 @@ public final class StreamWriter {
         if (rank == stream.trimmed) {
             trim(1);
         } else {
-            index.remove(stream, rank);
-            stream.length--;
+            removeInner(rank, 0);
         }
         if (id.compare(stream.maxDeletedId) > 0) {
             stream.maxDeletedId.set(id);
         }
+    }
+
+    /** See {@link StreamIndex#remove}. The message is not the first live one. */
+    void removeInner(final long rank, final long lostUpTo) {
+        stream.length -= index.remove(stream, rank, lostUpTo);
+        stream.oldestIndex = StreamRow.UNKNOWN;
     }
 
     /** No live message may be above {@code lastId}. */

@@ -170,6 +170,10 @@ public final class Streams {
         return watches;
     }
 
+    StreamIndex index() {
+        return index;
+    }
+
     public StreamWriter writer() {
         return writer;
     }

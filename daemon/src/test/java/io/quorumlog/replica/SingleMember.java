@@ -35,6 +35,7 @@ final class SingleMember {
     ReplicaClient client;
 
     int maxLevel;
+    int maxEntryBytes = MAX_ENTRY_BYTES;
     int unreadFiles;
 
     long clockJumpMs;
@@ -87,7 +88,7 @@ final class SingleMember {
                 HEARTBEAT_NS,
                 6 * HEARTBEAT_NS,
                 12 * HEARTBEAT_NS,
-                MAX_ENTRY_BYTES,
+                maxEntryBytes,
                 maxLevel,
                 ReplicaConfig.LEVEL_PROBATION_NS,
                 retained,

@@ -36,6 +36,7 @@ public final class Invariants {
     private final DeliveryIsAtLeastOnce groups = new DeliveryIsAtLeastOnce(tables, streams);
     private final TransactionsAreAtomic transactions = new TransactionsAreAtomic(streams);
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
+    private final PointersResolve pointers = new PointersResolve(committed, tables, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
     private final Memberships memberships;
@@ -77,6 +78,7 @@ public final class Invariants {
             new CheckpointIsKept(),
             tables,
             writers,
+            pointers, // Before the streams change.
             streams,
             transactions,
             groups,
@@ -238,6 +240,7 @@ public final class Invariants {
     public void onTable(final int id, final RowMap rows, final long baseIndex) {
         tables.check(member(id), rows);
         messages.onReadyTable(member(id), baseIndex);
+        pointers.onReadyTable(member(id), baseIndex);
     }
 
     /** The indexes of the membership that a member uses and of the one that it announces as committed, after a step. */
