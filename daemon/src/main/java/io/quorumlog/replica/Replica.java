@@ -431,7 +431,11 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading() || checkpointer.isBusy() || janitor.isBusy() || cleaner.isBusy() || idmpSweeper.isBusy()) {
+        if (table.isLoading()
+                || checkpointer.isBusy()
+                || janitor.isBusy()
+                || cleaner.isBusy()
+                || idmpSweeper.isBusy()) {
             return nowNs;
         }
         return Math.min(

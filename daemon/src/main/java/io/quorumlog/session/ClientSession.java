@@ -321,7 +321,11 @@ public final class ClientSession {
 
     /** Whether it waits only for something that will wake it. */
     boolean isParked() {
-        return context.active() != null && context.active().isParked() && pending.isEmpty();
+        return hasParkedCommand() && pending.isEmpty();
+    }
+
+    boolean hasParkedCommand() {
+        return context.active() != null && context.active().isParked();
     }
 
     /** Whether it takes no further request because too many are in flight, here or in all sessions. */

@@ -181,9 +181,9 @@ public final class Sessions {
 
     /** Sessions that wait in a read with BLOCK. */
     public int blockedCount() {
-        int count = 0;
+        int count = blockedReaders();
         for (int i = 0; i < waitingCount; i++) {
-            count += waiting[i].onlyAwaitsEnd() ? 1 : 0;
+            count += waiting[i].onlyAwaitsEnd() && !waiting[i].hasParkedCommand() ? 1 : 0;
         }
         return count;
     }

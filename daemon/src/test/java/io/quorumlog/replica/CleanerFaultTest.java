@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.replica.ScriptedCluster.Member;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each fault strikes at every step from a TRIM to the deletion of its files. No message is lost, and the files go. */
+/**
+ * Each fault strikes at every step from a TRIM to the deletion of its files. No message is lost, not even to an idle
+ * group, and the files go.
+ */
 class CleanerFaultTest {
-    private static final String[] READ_ALL = {"XRANGE a - +", "XREVRANGE b + -"};
+    private static final String[] READ_ALL = {"XRANGE a - +", "XREVRANGE b + -", "XINFO GROUPS a", "XPENDING a idle"};
 
     enum Fault {
         KILL_LEADER,
@@ -41,6 +45,8 @@ class CleanerFaultTest {
         IntStream.rangeClosed(1, 14)
                 .forEach(id -> leader.ask("XADD a " + id + " f " + "x".repeat(1500) + id, "XADD b " + id + " f " + id));
         leader.ask("XTRIM a MINID 5", "XDEL b 2 4 5");
+        leader.ask("XGROUP CREATE a idle 0", "XREADGROUP GROUP idle c COUNT 5 STREAMS a >", "XACK a idle 6");
+        final String work = leader.ask("XRANGE a 5 5", "XRANGE a 7 +");
         final String expected = leader.ask(READ_ALL);
         final long last = Long.parseLong(leader.ask("APPEND last").substring(1));
         leader.ask("TRIM " + (last + 1));
@@ -56,7 +62,20 @@ class CleanerFaultTest {
         cluster.await("the deletion, after step " + steps, () -> areFilesDeleted(last));
 
         cluster.members.forEach(each -> assertEquals(expected, each.ask(READ_ALL), "after step " + steps));
+        assertEquals(messages(work), messages(resumeIdleGroup()), "after step " + steps);
         return isEarly;
+    }
+
+    /** Returns the group's pending messages, and then its new ones. */
+    private String resumeIdleGroup() {
+        return cluster.leader(cluster.members)
+                .ask("XREADGROUP GROUP idle c STREAMS a 0", "XREADGROUP GROUP idle c STREAMS a >");
+    }
+
+    private static List<String> messages(final String reply) {
+        return Arrays.stream(reply.split(" "))
+                .filter(word -> word.endsWith("-0") || word.startsWith("x"))
+                .toList();
     }
 
     /** Rises whenever any member appends, commits or deletes. */

@@ -154,6 +154,45 @@ class CleanerTest {
         assertTrue(member.log.baseIndex() >= last);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"XREADGROUP GROUP g c STREAMS a >", "MULTI,XREADGROUP GROUP g c STREAMS a >,EXEC"})
+    void deliveryThatHasStartedKeepsReadingTheOriginals(final String requests) {
+        add("a", 50, VALUE);
+        member.ask("XGROUP CREATE a g 0");
+        final String whole = member.ask("XRANGE a - +");
+        final ReplicaClient consumer = member.connect();
+        consumer.mayHoldFiles = true;
+        consumer.acceptUpTo(100);
+        consumer.send(requests.split(","));
+        member.idle(1);
+
+        final long last = trimAll();
+        member.idle(10);
+        assertEquals(50, member.count(RecordKind.COPY));
+        assertEquals(50, member.count(RecordKind.MESSAGE));
+
+        consumer.acceptUpTo(Long.MAX_VALUE);
+        consumer.await();
+        assertTrue(consumer.replies().endsWith(whole));
+        member.idle(1);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
+    void movesFailNoWatchAndATransactionChangesTheMovedMessages() {
+        member.ask(GroupReplies.adds("a", 1, 40));
+        member.ask("WATCH a");
+        trimAll();
+        member.idle(10);
+        assertEquals(40, member.count(RecordKind.COPY));
+
+        assertEquals("*2 :2 $4 41-0", StreamTransactionTest.exec(member.client, "XDEL a 2 3", "XADD a 41 f v"));
+        final long last = trimAll();
+        member.idle(10);
+        assertTrue(member.log.baseIndex() >= last);
+        assertEquals(GroupReplies.range(4, 41), GroupReplies.ids(member.ask("XRANGE a 2 +")));
+    }
+
     @Test
     void logOfLiveMessagesIsCopiedNoFasterThanClientsWrite() {
         retain(RETAIN_BYTES, 0, 0);
@@ -276,6 +315,7 @@ class CleanerTest {
     void logThatIsCutOffAmongTheCopiesKeepsTheMessagesOnBothSidesOfTheGap(final int fanOut) {
         member = small(fanOut);
         IntStream.rangeClosed(1, 150).forEach(id -> member.ask("XADD a MAXLEN 140 " + id + " f " + VALUE));
+        member.ask("XGROUP CREATE a g 0", "XREADGROUP GROUP g c STREAMS a >");
         final long last = member.number("APPEND last");
         member.ask("TRIM " + (last + 1), "XADD a 151 f " + VALUE, "XADD a 152 f " + VALUE);
         member.idle(10);
@@ -297,6 +337,12 @@ class CleanerTest {
                         .collect(Collectors.joining(" ", "*" + onDisk.size() + " ", "")),
                 member.ask("XRANGE a - +"));
         assertEquals(onDisk.size(), member.number("XLEN a"));
+
+        // To a group, the lost messages are deleted ones.
+        assertTrue(member.ask("XINFO GROUPS a").endsWith(" lag :2"));
+        member.ask("XAUTOCLAIM a g d 0 0 COUNT 200 JUSTID", "XREADGROUP GROUP g d STREAMS a >");
+        assertEquals(
+                onDisk.stream().map(Long::intValue).toList(), GroupReplies.ids(member.ask("XPENDING a g - + 200")));
     }
 
     @Test

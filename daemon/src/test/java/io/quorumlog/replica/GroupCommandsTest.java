@@ -246,8 +246,8 @@ class GroupCommandsTest {
         expected.addAll(range(1, 500));
         assertEquals(expected, ids(member.ask("XREADGROUP GROUP g a STREAMS s idle t > > >")));
         member.assertError(
-                "ERR XREADGROUP names 1001 streams",
-                "XREADGROUP GROUP g a STREAMS" + " s".repeat(1001) + " >".repeat(1001));
+                "ERR XREADGROUP takes at most 1024 streams",
+                "XREADGROUP GROUP g a STREAMS" + " s".repeat(1025) + " >".repeat(1025));
     }
 
     @Test

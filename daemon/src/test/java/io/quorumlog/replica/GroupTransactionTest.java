@@ -45,6 +45,31 @@ class GroupTransactionTest {
     }
 
     @Test
+    void fullDiskKeepsTheMessagePendingWhoseResultItRefuses() {
+        member.ask("XADD in 1 f v", "XGROUP CREATE in g 0", READ);
+        member.disk.free = 100 << 20;
+        member.idle(1);
+
+        final String reply = exec(member.client, "XACK in g 1", "XADD out 1 f v");
+        assertTrue(reply.matches("-EXECABORT .* OOM a member's disk is nearly full.*"), reply);
+        assertEquals(":0 *1 :1", member.ask("XLEN out") + " " + exec(member.client, "XACK in g 1"));
+    }
+
+    @Test
+    void waitingForDiskSpaceFailsNoWatch() {
+        member.ask("XADD in 1 f v", "WATCH in", "MULTI", "DEL in", "XADD out 1 f v");
+        member.disk.free = 100 << 20;
+        member.idle(1);
+        member.client.send("EXEC");
+        member.idle(1);
+        assertEquals("", member.client.replies());
+
+        member.disk.low(false);
+        member.client.await();
+        assertEquals("*2 :1 $3 1-0", member.client.replies());
+    }
+
+    @Test
     void repliesAndResultsAreThoseOfTheSameCommandsOneByOne() {
         final String[] commands = Stream.of(
                         Stream.of(

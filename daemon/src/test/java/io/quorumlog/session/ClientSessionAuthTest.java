@@ -73,6 +73,7 @@ class ClientSessionAuthTest {
             Command.XREAD,
             Command.XLEN,
             Command.XINFO,
+            Command.XPENDING,
             Command.SCAN,
             Command.EXISTS,
             Command.TYPE,
@@ -93,6 +94,11 @@ class ClientSessionAuthTest {
             Command.XDEL,
             Command.XSETID,
             Command.XCFGSET,
+            Command.XGROUP,
+            Command.XREADGROUP,
+            Command.XACK,
+            Command.XCLAIM,
+            Command.XAUTOCLAIM,
             Command.DEL,
             Command.UNLINK,
             Command.EXPIRE,
@@ -165,10 +171,10 @@ class ClientSessionAuthTest {
         return FOR_APPENDERS.contains(command) ? Permission.APPEND : Permission.READ;
     }
 
-    /** Requests with the command, of each number of arguments up to four that it takes. */
+    /** Requests with the command, of each number of arguments up to six that it takes. */
     private static List<String> requests(final Command command) {
         final List<String> requests = new ArrayList<>();
-        for (int arguments = 0; arguments <= 4; arguments++) {
+        for (int arguments = 0; arguments <= 6; arguments++) {
             if (command.takes(1 + arguments)) {
                 requests.add(command + " 1".repeat(arguments));
             }

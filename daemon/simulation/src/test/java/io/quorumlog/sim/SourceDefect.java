@@ -576,8 +576,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/stream/StreamRead.java",
-            "log.commitIndex() >= planIndex",
-            "true"),
+            "if (log.commitIndex() >= planIndex)",
+            "if (true)"),
     DELIVERY_THAT_IS_ANSWERED_AT_ONCE(
             "59",
             "a consumer gets messages before their delivery is committed",
@@ -683,8 +683,8 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("Liveness"),
-            "command/stream/StreamRead.java",
-            "return pinnedIndex > log.baseIndex() ? pinnedIndex : NEVER;",
+            "command/stream/PlannedReply.java",
+            "return areMessagesLost() ? NEVER : pinnedIndex;",
             "return NEVER;"),
     TABLE_THAT_IS_READY_WITHOUT_ITS_MESSAGES(
             "52",

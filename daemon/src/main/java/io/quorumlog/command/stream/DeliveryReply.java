@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Outcome;
@@ -13,43 +12,22 @@ import io.quorumlog.command.ReplicatedLog;
  * The reply to XREADGROUP or a claim. It waits in the connection's queue like that of any other change, so a message reaches
  * a consumer only once its delivery is committed. It then writes its plan as the client accepts it.
  */
-final class DeliveryReply implements ActiveCommand, Completion {
-    private enum State {
-        COMMITTING,
-        WRITING,
-        OVER,
-        /** The connection is to be closed. */
-        BROKEN
-    }
-
-    private static final long NEVER = Long.MAX_VALUE;
-
-    private final CommandContext context;
-    private final ReplicatedLog log;
-    private final ReplyPlan plan;
+final class DeliveryReply extends PlannedReply implements Completion {
     private final boolean isChange;
     private final boolean closesOnFailover;
     private final long planIndex;
-    private final long pinnedIndex;
-
-    private State state = State.COMMITTING;
-    private int heldBytes;
-    private boolean awaitsRoom;
-    private long pollNs = NEVER;
 
     private DeliveryReply(
             final ReplyPlan plan,
             final boolean isChange,
             final boolean closesOnFailover,
             final CommandContext context) {
-        this.context = context;
-        this.plan = plan;
+        super(context);
         this.isChange = isChange;
         this.closesOnFailover = closesOnFailover;
-        log = context.log();
         planIndex = log.lastIndex();
-        pinnedIndex = plan.hasMessages() ? log.streams().neededFrom() : NEVER;
-        heldBytes = context.node().readMemory().resize(0, plan.bytes()) ? plan.bytes() : 0;
+        setPlan(plan);
+        hold(plan.bytes());
     }
 
     /** Whether there is memory for a plan. To be asked before the change, which can't be undone. */
@@ -82,7 +60,7 @@ final class DeliveryReply implements ActiveCommand, Completion {
             return false;
         }
         if (fate == Fate.COMMITTED) {
-            state = State.WRITING;
+            startWriting();
             resume();
         } else if (closesOnFailover) {
             end(State.BROKEN);
@@ -106,68 +84,6 @@ final class DeliveryReply implements ActiveCommand, Completion {
         } else {
             context.replies().error(WriteReply.UNCERTAIN);
         }
-        end(State.OVER);
-    }
-
-    @Override
-    public void resume() {
-        if (state != State.WRITING) {
-            return;
-        }
-        if (pinnedIndex <= log.baseIndex()) {
-            end(State.BROKEN); // A snapshot has replaced the log.
-        } else if (!awaitsRoom) {
-            write();
-        }
-    }
-
-    private void write() {
-        if (plan.write(context)) {
-            end(State.OVER);
-        } else {
-            awaitsRoom = context.output().room() == 0;
-            pollNs = awaitsRoom ? NEVER : log.nowNs() + 1;
-        }
-    }
-
-    private void end(final State last) {
-        state = last;
-        context.node().readMemory().resize(heldBytes, 0);
-        heldBytes = 0;
-    }
-
-    @Override
-    public void onClose() {
-        end(State.OVER);
-    }
-
-    @Override
-    public long deadlineNs() {
-        return pollNs;
-    }
-
-    @Override
-    public boolean isOver() {
-        return state == State.OVER;
-    }
-
-    @Override
-    public boolean isMidReply() {
-        return state == State.WRITING;
-    }
-
-    @Override
-    public boolean isBroken() {
-        return state == State.BROKEN;
-    }
-
-    @Override
-    public long pinnedIndex() {
-        return pinnedIndex > log.baseIndex() ? pinnedIndex : NEVER;
-    }
-
-    @Override
-    public void onRoom() {
-        awaitsRoom = false;
+        cancel();
     }
 }

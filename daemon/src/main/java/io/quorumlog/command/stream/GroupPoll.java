@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The arguments of XREADGROUP, and one attempt to deliver messages, which {@link GroupRead} repeats while it blocks. */
 final class GroupPoll {
-    /** Each stream with messages gets at least one, and an equal share of the most that a call returns. */
-    private static final int MAX_STREAMS = GroupChecks.MAX_MESSAGES;
-
     /** A consumer that gets no messages is recorded as seen only this often, so that polls do not fill the log. */
     private static final long SEEN_INTERVAL_MS = 10_000;
 
@@ -62,7 +59,7 @@ final class GroupPoll {
     private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer consumer = new UnsafeBuffer(0, 0);
 
-    /** Messages per stream. */
+    /** Messages per stream: an equal share of the most that a call returns, but at least one. */
     private int share;
 
     private int answeredStreams;
@@ -81,9 +78,6 @@ final class GroupPoll {
         String error = arguments.parse(request);
         error = error != null ? error : GroupChecks.nameError("group", request, arguments.group);
         error = error != null ? error : GroupChecks.nameError("consumer", request, arguments.group + 1);
-        if (error == null && arguments.streams > MAX_STREAMS) {
-            error = "ERR XREADGROUP names " + arguments.streams + " streams; the limit is " + MAX_STREAMS;
-        }
         for (int i = 0; error == null && i < arguments.streams; i++) {
             error = Arguments.nameError(request, arguments.firstKey + i);
             sources.add(source(request, arguments.firstKey + i));
@@ -174,7 +168,7 @@ final class GroupPoll {
                         + streams.tree().snapshot().length;
             }
         }
-        share = GroupChecks.MAX_MESSAGES / Math.max(1, answering);
+        share = Math.max(1, GroupChecks.MAX_MESSAGES / Math.max(1, answering));
         share = arguments.count > 0 ? (int) Math.min(arguments.count, share) : share;
         return DeliveryReply.fits(planBytes + histories * share * IdList.BYTES_PER_ID, context)
                 ? null

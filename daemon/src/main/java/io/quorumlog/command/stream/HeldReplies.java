@@ -61,15 +61,13 @@ public final class HeldReplies implements ReplyOutput {
         return Arrays.copyOf(text.byteArray(), textLength);
     }
 
-    /** To be called after the last reply, and before {@link #write}. */
-    public void finish() {
+    /** To be called after the last reply. Returns what writes them all to the connection. */
+    public PlannedReply finish(final CommandContext context) {
         planText();
         text = new ExpandableArrayBuffer(0);
-    }
-
-    /** Writes as much as the connection's output takes. Returns whether all is written. */
-    public boolean write(final CommandContext context) {
-        return plan.write(context);
+        final PlannedReply reply = new PlannedReply(context);
+        reply.setPlan(plan);
+        return reply;
     }
 
     @Override

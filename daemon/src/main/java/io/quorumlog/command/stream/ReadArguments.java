@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The options of XREAD and XREADGROUP, and where their names and IDs are in the request. */
 final class ReadArguments {
+    /** A reply is planned in one step, with a snapshot of each stream. */
+    private static final int MAX_STREAMS = 1024;
+
     private static final long NOT_BLOCKING = -1;
 
     /** Not positive if there is no limit. */
@@ -34,6 +37,9 @@ final class ReadArguments {
                 streams = (request.argumentCount() - firstKey) / 2;
                 if (firstKey + 2 * streams != request.argumentCount()) {
                     return "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.";
+                }
+                if (streams > MAX_STREAMS) {
+                    return "ERR " + request.command() + " takes at most " + MAX_STREAMS + " streams, not " + streams;
                 }
                 return hasGroup && group == 0 ? "ERR Missing GROUP option for XREADGROUP" : null;
             } else if (Keyword.BLOCK.hasValueAt(request, at)) {

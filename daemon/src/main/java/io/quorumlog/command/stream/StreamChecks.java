@@ -18,6 +18,10 @@ final class StreamChecks {
     /** Long enough for retention to find the oldest live message and to delete files. */
     private static final long DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final String DISK_FULL =
+            "OOM a member's disk is nearly full; free some space, or remove old messages"
+                    + " with XTRIM or DEL and set retain-bytes";
+
     private StreamChecks() {}
 
     /** Checks that this node can decide a change now, and queue its reply. */
@@ -38,15 +42,16 @@ final class StreamChecks {
     /** Like {@link #write}, and keeps the last of the disk space for the commands that remove messages. */
     static @Nullable Outcome add(final Request request, final CommandContext context) {
         final Outcome refusal = write(request, context);
-        final long fullNs = context.log().diskFullForNs();
-        if (refusal != null || fullNs < 0) {
+        if (refusal != null || context.log().diskFullForNs() < 0) {
             return refusal;
         }
-        return fullNs < DISK_WAIT_NS
-                ? context.retryIn(POLL_NS)
-                : context.fail(
-                        "OOM a member's disk is nearly full; free some space, or remove old messages with XTRIM or"
-                                + " DEL and set retain-bytes");
+        return awaitsDisk(context) ? context.retryIn(POLL_NS) : context.fail(DISK_FULL);
+    }
+
+    /** Whether a disk is full, but not for long enough to refuse messages. */
+    static boolean awaitsDisk(final CommandContext context) {
+        final long fullNs = context.log().diskFullForNs();
+        return fullNs >= 0 && fullNs < DISK_WAIT_NS;
     }
 
     /** Checks that this node's table has all changes that were committed before the request. */

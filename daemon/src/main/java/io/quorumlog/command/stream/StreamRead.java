@@ -1,10 +1,8 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.BlockedReaders;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.raft.Invariant;
 import org.jspecify.annotations.Nullable;
 
@@ -13,41 +11,23 @@ import org.jspecify.annotations.Nullable;
  * ({@link StreamChecks#read}). The reply is then planned from the table, which includes uncommitted entries, and is sent
  * once the log's end at that moment is committed. So it shows a state that was current during the request.
  */
-final class StreamRead implements ActiveCommand {
-    private enum State {
-        /** The entries that the plan rests on are not committed yet. */
-        COMMITTING,
-        /** An XREAD waits for a message, or for the table. */
-        BLOCKED,
-        WRITING,
-        OVER,
-        /** A snapshot has replaced the log, and with it the rest of a partly written reply. */
-        BROKEN
-    }
-
-    private static final long NEVER = Long.MAX_VALUE;
-
-    private final CommandContext context;
-    private final ReplicatedLog log;
+final class StreamRead extends PlannedReply {
     private final @Nullable StreamWatch watch;
 
     private BlockedReaders.@Nullable Reader reader;
-    private State state = State.BLOCKED;
-    private ReplyPlan plan = new ReplyPlan();
+
+    /** Whether an XREAD waits for a message or for the table, and not for the commit of the entries under its plan. */
+    private boolean awaitsMessage;
+
     private long planIndex;
     private long planTerm;
-    private long pinnedIndex = NEVER;
-    private int heldBytes;
-    private boolean awaitsRoom;
-    private long pollNs = NEVER;
 
     /** When it stops waiting for a commit or a leader. */
     private long giveUpNs = NEVER;
 
     private StreamRead(final CommandContext context, final @Nullable StreamWatch watch) {
-        this.context = context;
+        super(context);
         this.watch = watch;
-        log = context.log();
     }
 
     static Outcome integer(final long value, final CommandContext context) {
@@ -72,35 +52,34 @@ final class StreamRead implements ActiveCommand {
 
     private void adopt(final ReplyPlan newPlan) {
         final int bytes = newPlan.bytes() + (watch == null ? 0 : watch.bytes());
-        if (!context.node().readMemory().resize(heldBytes, bytes)) {
+        if (!hold(bytes)) {
             context.replies()
                     .error("OOM too many reads of many streams are in progress; try again, or name fewer streams");
-            end(State.OVER);
+            cancel();
             return;
         }
-        heldBytes = bytes;
-        plan = newPlan;
+        setPlan(newPlan);
         planIndex = log.lastIndex();
         planTerm = log.termAt(planIndex);
-        pinnedIndex = plan.hasMessages() ? log.streams().neededFrom() : NEVER;
         giveUpNs = log.nowNs() + log.uncertainAfterNs();
-        state = State.COMMITTING;
+        awaitsMessage = false;
     }
 
     @Override
     public void resume() {
-        pollNs = NEVER;
         unpark();
-        State before;
-        do {
-            before = state;
-            switch (state) {
-                case COMMITTING -> awaitCommit();
-                case BLOCKED -> awaitMessage();
-                case WRITING -> write();
-                case OVER, BROKEN -> {}
+        while (isWaiting()) {
+            final boolean before = awaitsMessage;
+            if (awaitsMessage) {
+                awaitMessage();
+            } else {
+                awaitCommit();
             }
-        } while (state != before);
+            if (awaitsMessage == before) {
+                break;
+            }
+        }
+        super.resume();
     }
 
     private void awaitCommit() {
@@ -113,10 +92,10 @@ final class StreamRead implements ActiveCommand {
             }
         } else if (log.commitIndex() >= planIndex) {
             giveUpNs = NEVER;
-            if (watch != null && watch.onCommitted(plan, context)) {
+            if (watch != null && watch.onCommitted(plan(), context)) {
                 block();
             } else {
-                state = State.WRITING;
+                startWriting();
             }
         } else if (log.nowNs() >= giveUpNs) {
             giveUp();
@@ -127,12 +106,12 @@ final class StreamRead implements ActiveCommand {
         return planIndex < log.baseIndex()
                 || planIndex > log.lastIndex()
                 || log.termAt(planIndex) != planTerm
-                || pinnedIndex <= log.baseIndex();
+                || areMessagesLost();
     }
 
     private void block() {
-        state = State.BLOCKED;
-        pinnedIndex = NEVER;
+        awaitsMessage = true;
+        releaseFiles();
     }
 
     private void awaitMessage() {
@@ -144,7 +123,7 @@ final class StreamRead implements ActiveCommand {
             adopt(watch.plan(context));
         } else if (watch.isTimeUp(context)) {
             context.replies().nullArray();
-            end(State.OVER);
+            cancel();
         } else if (log.leaderId() != 0) {
             giveUpNs = NEVER;
             if (reader == null) {
@@ -164,54 +143,30 @@ final class StreamRead implements ActiveCommand {
         }
     }
 
-    private void write() {
-        if (pinnedIndex <= log.baseIndex()) {
-            end(State.BROKEN);
-        } else if (!awaitsRoom) {
-            if (plan.write(context)) {
-                end(State.OVER);
-                return;
-            }
-            awaitsRoom = context.output().room() == 0;
-            pollNs = awaitsRoom ? NEVER : log.nowNs() + 1;
-        }
-    }
-
     private void giveUp() {
         if (log.isLeader()) {
             context.replies().error("NOLEADER this node could not confirm that it leads; try again");
         } else {
             context.replies().notLeader(log);
         }
-        end(State.OVER);
-    }
-
-    private void end(final State last) {
-        state = last;
-        unpark();
-        context.node().readMemory().resize(heldBytes, 0);
-        heldBytes = 0;
+        cancel();
     }
 
     @Override
-    public void onClose() {
-        end(State.OVER);
+    void end(final State last) {
+        super.end(last);
+        unpark();
     }
 
     @Override
     public long deadlineNs() {
-        final long timeoutNs = state == State.BLOCKED && watch != null ? watch.deadlineNs() : NEVER;
-        return Math.min(timeoutNs, Math.min(pollNs, giveUpNs));
-    }
-
-    @Override
-    public boolean isOver() {
-        return state == State.OVER;
+        final long timeoutNs = isBlocked() && watch != null ? watch.deadlineNs() : NEVER;
+        return Math.min(timeoutNs, Math.min(super.deadlineNs(), giveUpNs));
     }
 
     @Override
     public boolean isBlocked() {
-        return state == State.BLOCKED;
+        return isWaiting() && awaitsMessage;
     }
 
     @Override
@@ -222,31 +177,11 @@ final class StreamRead implements ActiveCommand {
     /** One message can wake many readers, which must not all be served before the writers. */
     @Override
     public boolean hasNewEntries() {
-        return reader != null && state == State.COMMITTING && log.commitIndex() >= planIndex;
-    }
-
-    @Override
-    public boolean isMidReply() {
-        return state == State.WRITING;
-    }
-
-    @Override
-    public boolean isBroken() {
-        return state == State.BROKEN;
+        return reader != null && isWaiting() && !awaitsMessage && log.commitIndex() >= planIndex;
     }
 
     @Override
     public boolean outlivesLeadership() {
         return true;
-    }
-
-    @Override
-    public long pinnedIndex() {
-        return pinnedIndex > log.baseIndex() ? pinnedIndex : NEVER;
-    }
-
-    @Override
-    public void onRoom() {
-        awaitsRoom = false;
     }
 }

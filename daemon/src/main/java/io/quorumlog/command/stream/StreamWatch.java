@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** XREAD: its arguments, from which {@link StreamRead} has the reply planned, again and again while it blocks. */
 public final class StreamWatch {
-    /** A reply is planned in one step, with a snapshot of each stream. */
-    private static final int MAX_STREAMS = 1024;
-
     private static final long NO_VERSION = -1;
 
     private enum Start {
@@ -59,9 +56,6 @@ public final class StreamWatch {
     }
 
     private @Nullable String parseSources(final Request request) {
-        if (arguments.streams > MAX_STREAMS) {
-            return "ERR XREAD takes at most " + MAX_STREAMS + " streams, not " + arguments.streams;
-        }
         for (int key = arguments.firstKey; key < arguments.firstKey + arguments.streams; key++) {
             final int at = key + arguments.streams;
             final Start start = Arguments.is(request, at, '$')

@@ -50,6 +50,16 @@ public final class TransactionConditions {
         return StreamChecks.write(exec, context);
     }
 
+    /**
+     * Returns null unless a queued command would wait for disk space. Waiting within a draft would discard it at every poll,
+     * which fails a WATCH of a stream that it deletes, and may reload the table.
+     */
+    public static @Nullable Outcome diskWait(final Request request, final CommandContext context) {
+        return request.command() == Command.XADD && StreamChecks.awaitsDisk(context)
+                ? context.retryIn(StreamChecks.POLL_NS)
+                : null;
+    }
+
     /** The error if a queued command has a condition that does not hold now; otherwise null. */
     public static @Nullable String conflict(final Request request, final CommandContext context) {
         return request.command() == Command.XADD ? AddCommand.conflict(request, context) : null;

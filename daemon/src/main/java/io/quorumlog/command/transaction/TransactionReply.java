@@ -7,6 +7,7 @@ import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.stream.HeldReplies;
+import io.quorumlog.command.stream.PlannedReply;
 import io.quorumlog.command.writer.BatchAppends;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ final class TransactionReply implements Completion {
     private final int appends;
     private final long writer;
     private final long firstSeq;
-    private final @Nullable LongReply longReply;
+    private final @Nullable PlannedReply longReply;
+    private final int replyBytes;
     private final byte[] text;
 
     /** The end of the log that a transaction without changes has seen; 0 for one with changes. */
@@ -46,12 +48,13 @@ final class TransactionReply implements Completion {
         final boolean isShort = !replies.hasMessages()
                 && replies.bytes() <= Math.min(ReplyOutput.MAX_CLAIM_BYTES, commands * SHORT_BYTES_PER_COMMAND);
         text = isShort ? replies.text() : NO_TEXT;
-        longReply = isShort ? null : new LongReply(replies, context);
+        longReply = isShort ? null : replies.finish(context);
+        replyBytes = replies.bytes();
     }
 
     /** Returns false if there is no memory for the replies. Otherwise {@link #queue} must follow. */
     boolean takeMemory() {
-        return longReply == null || longReply.takeMemory();
+        return longReply == null || longReply.hold(replyBytes);
     }
 
     /** A slot must be free. */
@@ -77,8 +80,10 @@ final class TransactionReply implements Completion {
         if (!isCommitted) {
             BatchAppends.onRefused(writer, firstSeq, context);
         }
-        if (longReply != null) {
-            longReply.onDecided(isCommitted);
+        if (longReply != null && isCommitted) {
+            longReply.startWriting();
+        } else if (longReply != null) {
+            longReply.cancel();
         } else if (isCommitted) {
             context.replies().bytes(new UnsafeBuffer(text), 0, text.length);
         }

@@ -89,7 +89,9 @@ final class TransactionRun {
             return context.fail(denial);
         }
         final String conflict = TransactionConditions.conflict(request, context);
-        return conflict == null ? null : BatchAppends.refuse(reply -> reply.error(conflict), context);
+        return conflict == null
+                ? TransactionConditions.diskWait(request, context)
+                : BatchAppends.refuse(reply -> reply.error(conflict), context);
     }
 
     private Outcome runOnDraft() {
