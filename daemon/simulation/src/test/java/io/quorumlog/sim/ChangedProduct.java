@@ -47,7 +47,7 @@ final class ChangedProduct extends ClassLoader {
         }
         final String wrong = right.substring(0, at) + replacement + right.substring(at + text.length());
         // The nullness annotations are not on the class path at run time.
-        compile(source, wrong.replaceAll("import org\\.jspecify\\..*|@Nullable ", ""));
+        compile(source, wrong.replaceAll("import org\\.jspecify\\..*|@Nullable\\s", ""));
     }
 
     /** Runs seeds with these classes. */
