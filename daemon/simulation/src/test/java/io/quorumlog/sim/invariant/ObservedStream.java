@@ -103,7 +103,13 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
                     .put((byte) level);
             flatten(ByteBuffer.wrap(rows.getOrDefault(key.array(), new byte[0])), log, indexes);
         }
-        flatten(row, log, indexes);
+        if (next(row) > 0) { // The number of pointers, and the last one's ID and index, and the list's length.
+            next(row);
+            next(row);
+            next(row);
+            final int length = (int) next(row);
+            flatten(row.slice(row.position(), length), log, indexes);
+        }
         final List<Message> live = indexes.stream()
                 .skip(fields[6])
                 .map(index -> Message.of(log.apply(index)))
