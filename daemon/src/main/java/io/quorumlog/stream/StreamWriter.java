@@ -43,6 +43,9 @@ public final class StreamWriter {
     /** No stream expires before this, as far as this leader has set or seen. */
     long nextExpiryMs;
 
+    /** How often this member has stored or deleted streams. Changes to their groups do not count. */
+    long changes;
+
     StreamWriter(
             final ReplicaLog log,
             final Proposer proposer,
@@ -189,11 +192,13 @@ public final class StreamWriter {
     }
 
     public void store() {
+        changes++;
         proposer.put(stream.buffer, stream.keyLength, stream.encodeValue());
     }
 
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
+        changes++;
         watches.onChange();
         idmp.deleteOfStream();
         index.drop(stream);
@@ -208,6 +213,7 @@ public final class StreamWriter {
                 2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
+        changes++;
         watches.beforeDeleteAll();
         idmp.deleteAll();
         type.putByte(0, StreamRow.TYPE);
