@@ -605,6 +605,13 @@ public final class ReplicaLog implements RaftLog {
         return level() >= Level.STREAMS && state.hasTable() && state.messageIndexBound() >= index;
     }
 
+    /** Whether this index is in a closed file that may hold entries of streams, such as copies or changes to groups. */
+    public boolean mayHaveClosedStreamEntries(final long index) {
+        return level() >= Level.STREAMS
+                && state.hasTable()
+                && index < state.entries().newestFirstIndex();
+    }
+
     /** Total size of the log's files, excluding space preallocated after the end of the log. */
     public long bytes() {
         return stream.bytes();

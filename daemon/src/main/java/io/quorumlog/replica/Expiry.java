@@ -121,9 +121,7 @@ final class Expiry {
         final long roundMs = Math.max(1, Math.min(LONGEST_ROUND_MS, retainMs / LEAST_ROUNDS));
         nextRoundNs = nowNs + TimeUnit.MILLISECONDS.toNanos(roundMs);
         hasBacklog = false;
-        // Only what clients have written starts a search. Otherwise an idle leader would trim its own entries forever.
-        final long first = Math.max(1, log.firstIndex());
-        final long oldest = log.mayHaveMessageFrom(first) ? first : log.nextClientIndex(first);
+        final long oldest = oldestToExpire(commitIndex);
         if (oldest > commitIndex) {
             return false;
         }
@@ -143,5 +141,15 @@ final class Expiry {
         high = Math.min(commitIndex + 1, log.endIndexOfFileAt(cutoffMs));
         searchedRetainMs = retainMs;
         return true;
+    }
+
+    /**
+     * Only what clients have written starts a search, or a closed file that it would free. Otherwise an idle leader would
+     * trim its own entries forever.
+     */
+    private long oldestToExpire(final long commitIndex) {
+        final long first = Math.max(1, log.firstIndex());
+        final long oldest = log.mayHaveMessageFrom(first) ? first : log.nextClientIndex(first);
+        return oldest > commitIndex && log.mayHaveClosedStreamEntries(first) ? first : oldest;
     }
 }

@@ -24,9 +24,6 @@ public final class Cleaner {
     /** A pass takes this share of a long backlog, so that files are released on the way, and yet few passes are needed. */
     private static final int BACKLOG_SHARE = 8;
 
-    /** What a pass may write on a full disk. It is enough to release a file that a few small messages keep. */
-    private static final long FULL_DISK_BYTES = 1 << 20;
-
     /** The pause after a pass that has released nothing, for example because its copies were replaced. */
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,14 +33,11 @@ public final class Cleaner {
     private final Streams streams;
     private final StreamJanitor janitor;
     private final BooleanSupplier isAnyDiskLow;
-    private final BooleanSupplier isDiskFull;
     private final int sliceBytes;
+    private final int sliceReads;
     private final CleanerBudget budget;
     private final MessageMover mover;
     private final Row row = new Row();
-
-    /** Its own, so that the cleaner and clients can't use up each other's disk reads. */
-    private final StreamReader reader;
 
     /** The last stream that the pass has finished. */
     private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
@@ -56,7 +50,6 @@ public final class Cleaner {
     // Of the current or last pass.
     private long releasedAtStart;
     private long target;
-    private long passBytes;
 
     public Cleaner(
             final Raft raft,
@@ -72,12 +65,12 @@ public final class Cleaner {
         this.streams = streams;
         this.janitor = janitor;
         this.isAnyDiskLow = isAnyDiskLow;
-        this.isDiskFull = isDiskFull;
         rows = table.rows();
         sliceBytes = 4 * table.limits().checkpointSliceBytes();
-        budget = new CleanerBudget(raft, log);
-        reader = new StreamReader(log, proposer, table.limits().streamSeeks());
-        mover = new MessageMover(proposer, streams, reader);
+        sliceReads = table.limits().streamSeeks();
+        budget = new CleanerBudget(raft, log, streams.writer(), isAnyDiskLow, isDiskFull);
+        // With a reader of its own, the cleaner does not use up the disk reads of clients.
+        mover = new MessageMover(proposer, streams, new StreamReader(log, proposer, sliceReads));
     }
 
     /** Lets the messages that are in the log move once without waiting for clients' writes. */
@@ -128,7 +121,6 @@ public final class Cleaner {
         }
         releasedAtStart = released;
         budget.capCredit();
-        passBytes = 0;
         lastKey.putByte(0, StreamRow.TYPE);
         lastKeyLength = 1;
         return true;
@@ -136,15 +128,18 @@ public final class Cleaner {
 
     /** Returns false if no streams are left. */
     private boolean visitSlice(final long nowNs) {
-        final long endBytes = passBytes + sliceBytes;
-        reader.onIteration();
-        for (int i = 0; i < ROWS_PER_ITERATION && passBytes < endBytes && reader.maySeek() && mayMove(); i++) {
+        // Searches in memory do not count: most of them find the nodes of the previous move.
+        final long endReads = log.reader().diskReads() + sliceReads;
+        long bytes = 0;
+        for (int i = 0;
+                i < ROWS_PER_ITERATION && bytes < sliceBytes && log.reader().diskReads() < endReads && mayMove();
+                i++) {
             if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
                 return false;
             }
             streams.selectRow(row);
             if (mover.move(target)) {
-                passBytes += budget.spend(target, nowNs);
+                bytes += budget.spend(target, nowNs);
             } else {
                 lastKeyLength = row.keyLength();
                 lastKey.putBytes(0, row.buffer(), row.keyOffset(), lastKeyLength);
@@ -154,10 +149,7 @@ public final class Cleaner {
     }
 
     private boolean mayMove() {
-        return budget.allows(target)
-                && raft.acceptsControlEntries()
-                && log.hasSpaceForClientEntry(true)
-                && (passBytes < FULL_DISK_BYTES || !isDiskFull.getAsBoolean());
+        return budget.allows(target) && raft.acceptsControlEntries() && log.hasSpaceForClientEntry(true);
     }
 
     /** Whether the next iteration should not wait. */

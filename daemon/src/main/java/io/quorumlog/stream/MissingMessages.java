@@ -34,14 +34,24 @@ final class MissingMessages {
     /**
      * The rank of the oldest live message, which is missing, or of the first one under its missing node. The tree's first
      * live message must be present. That happens if the cleaner has moved it, and the log was cut off before later moves.
+     *
+     * @param maxDeletedId is raised as by XDEL, so that groups do not count their way across the gap
      */
-    static long innerRank(final StreamTree tree, final StreamReader reader, final long oldest, final long baseIndex) {
+    static long innerRank(
+            final StreamTree tree,
+            final StreamReader reader,
+            final long oldest,
+            final long baseIndex,
+            final StreamId maxDeletedId) {
         Pointers list = tree.root;
         long rank = 0;
         while (true) {
             final int slot = OldestMessage.slotOf(oldest, list, tree.first() - rank);
             rank += list.totalBefore(slot);
             if (list.index(slot) <= baseIndex) {
+                if (maxDeletedId.compare(list.ms(slot), list.sequence(slot)) < 0) {
+                    maxDeletedId.set(list.ms(slot), list.sequence(slot));
+                }
                 return rank;
             }
             list = reader.node(list.index(slot));

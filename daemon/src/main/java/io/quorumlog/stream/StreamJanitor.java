@@ -127,24 +127,25 @@ public final class StreamJanitor {
             if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
                 return false;
             }
-            lastKeyLength = row.keyLength();
-            lastKey.putBytes(0, row.buffer(), row.keyOffset(), lastKeyLength);
             streams.selectRow(row);
-            if (!streams.deleteIfExpired()) {
-                visit(streams.row());
+            final StreamRow stream = streams.row();
+            if (!streams.deleteIfExpired() && !visit(stream)) {
+                return true;
             }
+            lastKeyLength = stream.keyLength;
+            lastKey.putBytes(0, stream.buffer, 0, lastKeyLength);
         } while (++visited < ROWS_PER_ITERATION && streams.reader().maySeek());
         return true;
     }
 
-    private void visit(final StreamRow stream) {
+    /** Returns false if the stream's repair must continue in a later iteration. */
+    private boolean visit(final StreamRow stream) {
         writer.expireAt(stream.expiresAtMs);
         if (!table.isReady() && !(removeMissing() && removeInnerMissing(stream))) {
-            oldestInPass = 0;
-            return;
+            return false;
         }
         if (stream.length == 0) {
-            return;
+            return true;
         }
         if (stream.oldestIndex == StreamRow.UNKNOWN) {
             stream.oldestIndex = oldestMessage.search(stream);
@@ -155,6 +156,7 @@ public final class StreamJanitor {
             }
         }
         oldestInPass = Math.min(oldestInPass, stream.oldestIndex);
+        return true;
     }
 
     /** Returns false if the change can't be appended now. */
@@ -172,6 +174,7 @@ public final class StreamJanitor {
         return true;
     }
 
+    /** Returns false if a change can't be appended now, or the iteration's reads are used up. */
     private boolean removeInnerMissing(final StreamRow stream) {
         final long base = log.baseIndex();
         while (stream.length > 0) {
@@ -182,15 +185,23 @@ public final class StreamJanitor {
             if (!writer.reserveRemove(1)) {
                 return false;
             }
-            writer.removeInner(MissingMessages.innerRank(streams.tree(), streams.reader(), oldestIndex, base), base);
+            writer.removeInner(
+                    MissingMessages.innerRank(streams.tree(), streams.reader(), oldestIndex, base, stream.maxDeletedId),
+                    base);
             writer.store();
             writer.endBatch();
+            if (!streams.reader().maySeek()) {
+                return false;
+            }
         }
         return true;
     }
 
     /** Whether the next iteration should not wait. */
     public boolean isBusy() {
-        return lastKeyLength > 0 && raft.term() == term && raft.acceptsControlEntries();
+        // A repair needs room for proposals.
+        return lastKeyLength > 0
+                && raft.term() == term
+                && (table.isReady() ? raft.acceptsControlEntries() : raft.acceptsProposals());
     }
 }

@@ -16,7 +16,10 @@ import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.StreamModel.Step;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
+import java.util.Collections;
+import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -279,6 +282,106 @@ class CleanerTest {
     }
 
     @Test
+    void fullDiskIsFreedOnceTheLargeMessagesAreRemoved() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
+        IntStream.range(0, 10).forEach(i -> add("small" + i, 1, "v"));
+        add("large", 40, "x".repeat(100_000));
+        member.disk.free = MIB;
+
+        final long last = trimAll();
+        for (int second = 0; second < 5; second++) {
+            member.number("APPEND plain");
+            member.idle(1);
+        }
+        assertEquals(0, member.log.baseIndex());
+        assertTrue(member.count(RecordKind.COPY) <= 10 + 11);
+
+        member.number("DEL large");
+        member.idle(5);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
+    void copiesFromBeforeTheDiskWasFullDoNotCountTowardItsLimit() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
+        add("a", 20, "x".repeat(100_000));
+        final long last = trimAll();
+        while (member.count(RecordKind.COPY) < 12) {
+            member.iterate();
+        }
+
+        member.disk.free = MIB;
+        member.idle(5);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    /** Returns the index of the last plain entry. */
+    private long trimEverySecondBesideALargeStream() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
+        add("quiet", 40, "x".repeat(100_000));
+        long last = 0;
+        for (int second = 0; second < 8; second++) {
+            last = trimAll();
+            member.idle(1);
+        }
+        return last;
+    }
+
+    @Test
+    void frequentTrimsShareOneCopyOfTheLiveMessages() {
+        final long last = trimEverySecondBesideALargeStream();
+        assertTrue(member.log.lastIndex() < 400, () -> member.log.lastIndex() + " entries");
+
+        member.idle(30);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
+    void nearlyFullDiskShortensThePauseBetweenWaivers() {
+        final long last = trimEverySecondBesideALargeStream();
+        assertTrue(member.log.baseIndex() < last);
+
+        member.disk.free = 500 * MIB;
+        member.idle(3);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    private void poll(final int times) {
+        for (int i = 0; i < times; i++) {
+            member.ask("XREADGROUP GROUP g c STREAMS quiet >");
+            member.idle(11);
+        }
+    }
+
+    @Test
+    void pollingConsumerRenewsNoWaiver() {
+        add("quiet", 100, VALUE);
+        member.ask("XGROUP CREATE quiet g $");
+        member.disk.low(true);
+        retain(0, 0, FakeDisk.WANTED_FREE_BYTES);
+        poll(5);
+
+        final long before = member.log.lastIndex();
+        poll(10);
+        assertTrue(member.log.lastIndex() - before < 100, () -> member.log.lastIndex() - before + " entries");
+    }
+
+    @Test
+    void smallMessagesFillTheSliceOfAnIteration() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
+        IntStream.range(0, 50).forEach(i -> member.ask(GroupReplies.adds("a", 100 * i + 1, 100 * i + 100)));
+        trimAll();
+
+        long most = 0;
+        for (int i = 0; i < 100; i++) {
+            final long before = member.log.bytes();
+            member.iterate();
+            most = Math.max(most, member.log.bytes() - before);
+        }
+        assertTrue(most >= 256 * 1024 && most < 300 * 1024, most + " bytes");
+    }
+
+    @Test
     void largestMessagesMoveOnePerIterationAndFitAFrame() {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT.withStreams(MIB, 2, 32));
         final int payloadBytes = SingleMember.MAX_ENTRY_BYTES - 32 * 1024;
@@ -343,6 +446,79 @@ class CleanerTest {
         member.ask("XAUTOCLAIM a g d 0 0 COUNT 200 JUSTID", "XREADGROUP GROUP g d STREAMS a >");
         assertEquals(
                 onDisk.stream().map(Long::intValue).toList(), GroupReplies.ids(member.ask("XPENDING a g - + 200")));
+    }
+
+    @Test
+    void repairRemovesAFewMessagesPerIteration() {
+        IntStream.rangeClosed(1, 200).forEach(id -> member.ask("XADD a " + id + " f " + VALUE));
+        member.number("TRIM " + (member.number("APPEND last") + 1));
+        // This rewrites the nodes, so that the messages under them are lost one by one.
+        member.ask("XDEL a "
+                + GroupReplies.words(
+                        IntStream.range(25, 50).map(i -> 4 * i).boxed().toList()));
+        member.idle(20);
+        final int[] files = member.stream.fileNumbers();
+        member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
+        member.idle(10);
+
+        // Each iteration has a timestamp of its own.
+        final Map<Long, Integer> batches = new TreeMap<>();
+        for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1);
+                cursor.index() <= member.log.lastIndex(); ) {
+            final LogRecord entry = member.log.reader().next(cursor);
+            if (entry.term() == member.log.lastTerm() && entry.kind() == RecordKind.TABLE) {
+                batches.merge(entry.timestampMs(), 1, Integer::sum);
+            }
+        }
+        assertTrue(batches.size() > 10 && Collections.max(batches.values()) < 10, batches::toString);
+        assertEquals(
+                member.number("XLEN a"),
+                GroupReplies.ids(member.ask("XRANGE a - +")).size());
+    }
+
+    @Test
+    void entriesReadIncludesTheMessagesThatARepairHasRemoved() {
+        IntStream.rangeClosed(1, 150).forEach(id -> member.ask("XADD a " + id + " f " + VALUE));
+        member.ask("XGROUP CREATE a g 0", "XREADGROUP GROUP g c COUNT 5 STREAMS a >");
+        member.ask("TRIM " + (member.number("APPEND last") + 1), "XADD a 151 f v");
+        member.idle(10);
+        final int[] files = member.stream.fileNumbers();
+        member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
+        assertTrue(member.number("XLEN a") < 140);
+
+        member.ask("XREADGROUP GROUP g c STREAMS a >");
+        final String group = member.ask("XINFO GROUPS a");
+        assertTrue(group.endsWith(" entries-read :151 $3 lag :0"), group);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void expiredEntryLeavesTheDiskAlthoughACopyFollowsIt(final boolean isCopyDead) {
+        retain(0, 10_000, 0);
+        member.ask("XADD quiet 1 f v");
+        member.idle(7);
+        final long secret = member.number("APPEND secret" + VALUE);
+        member.idle(6);
+        assertEquals(1, member.count(RecordKind.COPY));
+        if (isCopyDead) {
+            member.number("DEL quiet");
+        }
+
+        member.idle(30);
+        assertTrue(member.log.baseIndex() >= secret);
+        assertEquals(isCopyDead ? 0 : 1, member.number("XLEN quiet"));
+        assertAtRest();
+    }
+
+    @Test
+    void retentionByAgeDeletesFilesThatOnlyAPollingConsumerHasFilled() {
+        retain(0, 10_000, 0);
+        member.ask("XGROUP CREATE quiet g $ MKSTREAM");
+        poll(300);
+
+        assertTrue(member.log.bytes() < 2 * FILE_BYTES, () -> member.log.bytes() + " bytes");
+        member.idle(60);
+        assertAtRest();
     }
 
     @Test
