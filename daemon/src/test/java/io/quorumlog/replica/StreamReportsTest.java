@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.node.offline.StreamSurvey;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -90,8 +92,45 @@ class StreamReportsTest {
         assertFinding("invalid ID", RecordKind.NODE, payload -> payload.putByte(Long.BYTES, (byte) 0));
     }
 
-    /** Copies the log with right checksums, and changes the entries of one kind on the way. */
+    @Test
+    void verifyChecksTheRowsOfGroupsAndIdempotentIds() throws IOException {
+        fill(9, "a");
+        member.ask("XGROUP CREATE a g 0", "XGROUP CREATE a gone 0", "XREADGROUP GROUP gone c STREAMS a >");
+        member.ask("XREADGROUP GROUP g c COUNT 5 STREAMS a >", "XREADGROUP GROUP g d STREAMS a >", "XACK a g 2 9");
+        member.ask("XGROUP DESTROY a gone", "XCFGSET a IDMP-MAXSIZE 2");
+        member.ask("XADD a IDMP p 1 * f v", "XADD a IDMP p 2 * f v", "XADD a IDMP p 3 * f v");
+        assertTrue(verify(member).endsWith("groups 1, with 7 pending messages, all consistent"), verify(member));
+
+        assertFindingInRows("belong to no stream", 'g', 10, 8);
+        assertFindingInRows("number of consumers", 'G', 19, 8);
+        assertFindingInRows("has no row", 'G', 26, 8);
+        assertFindingInRows("number of pending messages", 'G', 34, 8);
+        assertFindingInRows("wrong key", 'G', 34, 33);
+        assertFindingInRows("belong to no stream", 'd', 9, 8);
+        assertFindingInRows("idempotent IDs", 'd', 19, 8);
+        assertFindingInRows("idempotent IDs", 'd', 33, 32);
+    }
+
+    /** Changes one byte in all keys of this type and length. */
+    private void assertFindingInRows(final String finding, final char type, final int keyLength, final int offset) {
+        assertFinding(finding, RecordKind.TABLE, (entry, payload) -> {
+            final TableEntry effects = new TableEntry();
+            for (effects.wrap(entry); effects.next(); ) {
+                final int key = effects.keyOffset();
+                if (effects.keyLength() == keyLength && payload.getByte(key) == type) {
+                    payload.putByte(key + offset, (byte) ~payload.getByte(key + offset));
+                }
+            }
+        });
+    }
+
     private void assertFinding(final String finding, final byte kind, final Consumer<UnsafeBuffer> change) {
+        assertFinding(finding, kind, (entry, payload) -> change.accept(payload));
+    }
+
+    /** Copies the log with right checksums, and changes the entries of one kind on the way. */
+    private void assertFinding(
+            final String finding, final byte kind, final BiConsumer<LogRecord, UnsafeBuffer> change) {
         final SingleMember copy = newMember();
         for (final EntryCursor cursor = new EntryCursor(copy.log.lastIndex() + 1);
                 cursor.index() <= member.log.lastIndex(); ) {
@@ -99,7 +138,7 @@ class StreamReportsTest {
             final UnsafeBuffer payload = new UnsafeBuffer(new byte[entry.payloadLength()]);
             payload.putBytes(0, entry.buffer(), LogRecord.HEADER_LENGTH, payload.capacity());
             if (entry.kind() == kind) {
-                change.accept(payload);
+                change.accept(entry, payload);
             }
             copy.log.appendEntry(
                     entry.kind(), false, entry.term(), entry.timestampMs(), payload, 0, payload.capacity());

@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.RowAudit;
 import io.quorumlog.stream.StreamAudit;
 import io.quorumlog.stream.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
@@ -64,10 +65,12 @@ public final class StreamSurvey {
             return;
         }
         OfflineTask.line(output, "stream entries", messages + " messages, " + nodes + " index nodes");
-        final String summary;
         if (!table.isReady()) {
-            summary = "not checked: this member has yet to receive a whole checkpoint";
-        } else if (table.rows().count(ReplicatedTable.REPAIR_ROW) > 0) {
+            OfflineTask.line(output, "streams", "not checked: this member has yet to receive a whole checkpoint");
+            return;
+        }
+        final String summary;
+        if (table.rows().count(ReplicatedTable.REPAIR_ROW) > 0) {
             summary = streams + ", not checked: the next start removes the messages whose files are gone";
         } else if (log.lastIndex() - firstIndex >= MAX_ENTRIES) {
             summary = streams + ", whose pointers were not checked: the log has too many entries for this heap";
@@ -75,6 +78,13 @@ public final class StreamSurvey {
             summary = streams + ", with " + followPointers() + " live messages, all found";
         }
         OfflineTask.line(output, "streams", summary);
+        final RowAudit rows = RowAudit.of(table.rows());
+        if (rows.groups() > 0) {
+            OfflineTask.line(
+                    output,
+                    "groups",
+                    rows.groups() + ", with " + rows.pendingMessages() + " pending messages, all consistent");
+        }
     }
 
     private long followPointers() {

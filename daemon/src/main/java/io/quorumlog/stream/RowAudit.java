@@ -1,0 +1,131 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Checks offline that the rows of consumer groups and of idempotent IDs agree with each other, and belong to a stream. All
+ * failures are {@link Invariant.Violation}s.
+ */
+public final class RowAudit {
+    private final RowMap rows;
+    private final GroupRow group;
+    private final ConsumerRow consumer;
+    private final PendingCursor pending;
+    private final GroupKey key;
+    private final GroupKey probe;
+    private long visitedRows;
+    private long groups;
+    private long pendingMessages;
+
+    private RowAudit(final RowMap rows) {
+        this.rows = rows;
+        group = new GroupRow(rows);
+        consumer = new ConsumerRow(rows, group);
+        pending = new PendingCursor(rows, group);
+        key = new GroupKey(rows);
+        probe = new GroupKey(rows);
+    }
+
+    public static RowAudit of(final RowMap rows) {
+        final RowAudit audit = new RowAudit(rows);
+        audit.checkStreams();
+        return audit;
+    }
+
+    public long groups() {
+        return groups;
+    }
+
+    public long pendingMessages() {
+        return pendingMessages;
+    }
+
+    private void checkStreams() {
+        final StreamRow stream = new StreamRow();
+        final Row row = new Row();
+        final UnsafeBuffer type = new UnsafeBuffer(new byte[] {StreamRow.TYPE});
+        for (boolean has = rows.findAfter(type, 0, 1, row); has && StreamRow.isStream(row); has = rows.next(row)) {
+            stream.decodeValue(row);
+            checkGroups(stream.number);
+            checkIdempotentIds(stream.number);
+        }
+        final int allRows = rows.count(GroupKey.GROUP) + rows.count(GroupKey.CONTENT) + rows.count(IdmpRows.TYPE);
+        Invariant.check(
+                visitedRows == allRows, "rows of groups or idempotent IDs belong to no stream, group or consumer");
+    }
+
+    private void checkGroups(final long stream) {
+        group.streamNumber = stream;
+        for (boolean has = group.key.begin(GroupKey.GROUP, stream).findFrom(); has; has = group.key.next()) {
+            group.decodeValue();
+            checkConsumers(countPending());
+            visitedRows++;
+            groups++;
+            pendingMessages += group.pending;
+        }
+    }
+
+    /** Returns the number of pending messages by consumer. */
+    private Long2LongCounterMap countPending() {
+        final Long2LongCounterMap counts = new Long2LongCounterMap(0);
+        final StreamId last = new StreamId();
+        long total = 0;
+        for (boolean has = pending.seekRun(last, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+                has;
+                has = pending.nextRun()) {
+            do {
+                check(pending.id().compare(last) > 0, "has pending messages out of order");
+                last.set(pending.id());
+                counts.incrementAndGet(pending.consumer());
+                total++;
+            } while (pending.nextInRun());
+            final long keyMs = pending.key.numberInRow(GroupKey.OF_KIND);
+            final long keySequence = pending.key.numberInRow(GroupKey.OF_KIND + Long.BYTES);
+            check(last.compare(keyMs, keySequence) == 0, "has pending messages under a wrong key");
+            visitedRows++;
+        }
+        check(total == group.pending, "has a wrong number of pending messages");
+        return counts;
+    }
+
+    private void checkConsumers(final Long2LongCounterMap counts) {
+        long consumers = 0;
+        for (boolean has = consumer.first(); has; has = consumer.next()) {
+            check(consumer.number <= group.lastConsumer, "has a consumer with a number that is still free");
+            check(counts.remove(consumer.number) == consumer.pending, "has a consumer with a wrong pending count");
+            consumers++;
+        }
+        check(consumers == group.consumers, "has a wrong number of consumers");
+        check(counts.isEmpty(), "has pending messages without a consumer");
+        visitedRows += 2 * consumers;
+    }
+
+    /** Only its slot makes an ID expire, so each must have exactly one. */
+    private void checkIdempotentIds(final long stream) {
+        final Row row = key.row;
+        long unpaired = 0;
+        for (boolean has = key.begin(IdmpRows.TYPE, stream).findFrom(); has; has = key.next()) {
+            if (row.keyLength() == IdmpRows.ID_KEY_LENGTH) {
+                unpaired++;
+            } else if (row.keyLength() == IdmpRows.SLOT_KEY_LENGTH) {
+                probe.begin(IdmpRows.TYPE, stream)
+                        .add(row.buffer(), row.keyOffset() + IdmpRows.SETTINGS_KEY_LENGTH, IdmpRows.PRODUCER_LENGTH)
+                        .add(row.buffer(), row.valueOffset() + Long.BYTES, IdmpRows.HASH_LENGTH);
+                Invariant.check(probe.find(), "a stream lacks one of its idempotent IDs");
+                unpaired--;
+            }
+            visitedRows++;
+        }
+        Invariant.check(unpaired == 0, "a stream's idempotent IDs differ from their slots");
+    }
+
+    private void check(final boolean holds, final String finding) {
+        if (!holds) {
+            throw Invariant.impossible("consumer group " + group.number + " " + finding);
+        }
+    }
+}
