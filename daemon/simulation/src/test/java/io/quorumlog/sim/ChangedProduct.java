@@ -39,15 +39,19 @@ final class ChangedProduct extends ClassLoader {
      */
     ChangedProduct(final String source, final String text, final String replacement) {
         super(ChangedProduct.class.getClassLoader());
+        // The nullness annotations are not on the class path at run time.
+        compile(source, edit(source, text, replacement).replaceAll("import org\\.jspecify\\..*|@Nullable\\s", ""));
+    }
+
+    /** Returns the changed source. */
+    static String edit(final String source, final String text, final String replacement) {
         final String right = read(source);
         final int at = right.indexOf(text);
         if (at < 0 || right.indexOf(text, at + 1) >= 0) {
             throw new IllegalStateException(source + " must hold this once, and holds it "
                     + (at < 0 ? "nowhere" : "more than once") + ": " + text);
         }
-        final String wrong = right.substring(0, at) + replacement + right.substring(at + text.length());
-        // The nullness annotations are not on the class path at run time.
-        compile(source, wrong.replaceAll("import org\\.jspecify\\..*|@Nullable\\s", ""));
+        return right.substring(0, at) + replacement + right.substring(at + text.length());
     }
 
     /** Runs seeds with these classes. */

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -39,6 +40,12 @@ class MistakesTest {
         assertEquals(
                 KnownMistake.all().stream().map(KnownMistake::name).sorted().toList(),
                 found(DEFECT).map(name -> name.group(1)).distinct().sorted().toList());
+    }
+
+    /** Much quicker than planting them. */
+    @Test
+    void everySourceDefectHasItsPlace() {
+        assertAll(Stream.of(SourceDefect.values()).map(defect -> defect::changedSource));
     }
 
     private Stream<MatchResult> found(final Pattern pattern) {

@@ -869,6 +869,11 @@ enum SourceDefect implements KnownMistake {
         return new ChangedProduct(PACKAGE + source, text, replacement).seedRun();
     }
 
+    /** @throws IllegalStateException unless the source holds the text exactly once */
+    String changedSource() {
+        return ChangedProduct.edit(PACKAGE + source, text, replacement);
+    }
+
     @Override
     public String toString() {
         return text();
