@@ -28,6 +28,9 @@ public final class RowMap {
     /** Pages that one split may compact. */
     private static final int COMPACTED_PAGES = 16;
 
+    /** A search takes about as long as this many moves to the next row. */
+    private static final int SEARCH_STEPS = 8;
+
     private final PagePool pool;
     /** The IDs of the pages, in the order of their keys. None is empty. */
     private final IntArrayList pages = new IntArrayList();
@@ -51,6 +54,7 @@ public final class RowMap {
     private long keyPrefix;
     private long bytes;
     private long version;
+    private long steps;
     private int nextCompacted;
 
     RowMap(final NativeMemory memory) {
@@ -114,6 +118,7 @@ public final class RowMap {
 
     /** Moves {@code row} to the next row. Returns false after the last one. */
     public boolean next(final Row row) {
+        steps++;
         return moveTo(row.page, row.slot + 1, row);
     }
 
@@ -126,6 +131,7 @@ public final class RowMap {
     }
 
     private void setKey(final DirectBuffer source, final int offset, final int length) {
+        steps += SEARCH_STEPS;
         key.putBytes(0, source, offset, length);
         keyLength = length;
         keyPrefix = Page.prefix(key, 0, length);
@@ -337,6 +343,11 @@ public final class RowMap {
     /** Total size of the rows. */
     public long bytes() {
         return bytes;
+    }
+
+    /** A measure of all its work so far. A step is one move to the next row. */
+    public long steps() {
+        return steps;
     }
 
     /** Changes whenever rows may have moved, which a patch never causes. */
