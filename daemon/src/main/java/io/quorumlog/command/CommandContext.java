@@ -21,6 +21,7 @@ public final class CommandContext {
     private final PendingReplies pending;
     private final Set<Command> sent = EnumSet.noneOf(Command.class);
     private @Nullable Map<Class<?>, Object> states; // most connections need none
+    private @Nullable Progress progress; // of the current request
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
     private @Nullable Transaction transaction; // kept for reuse
@@ -94,7 +95,7 @@ public final class CommandContext {
         return pending;
     }
 
-    /** A handler's own state for this connection, created on first use. */
+    /** A handler's own state for this connection, created on first use. It outlives requests, unlike {@link #progress}. */
     public <T> T state(final Class<T> type, final Function<CommandContext, T> create) {
         if (states == null) {
             states = new HashMap<>(4);
@@ -105,6 +106,14 @@ public final class CommandContext {
             states.put(type, state);
         }
         return type.cast(state);
+    }
+
+    /** A handler's state for the current request, which can have only one. It is reset when the request ends in any way. */
+    public <T extends Progress> T progress(final Class<T> type, final Function<CommandContext, T> create) {
+        if (progress == null) {
+            progress = state(type, create);
+        }
+        return type.cast(progress);
     }
 
     // Replies.
@@ -212,11 +221,6 @@ public final class CommandContext {
         return isRetry ? firstSeenNs : log.nowNs();
     }
 
-    /** Whether the current request has run before, and had to wait. */
-    public boolean isRetry() {
-        return isRetry;
-    }
-
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
         if (!isTaken && !isRetry) {
@@ -224,6 +228,10 @@ public final class CommandContext {
         }
         isRetry = !isTaken;
         freshRead = isTaken ? 0 : freshRead;
+        if (isTaken && progress != null) {
+            progress.reset();
+            progress = null;
+        }
     }
 
     /** Lets the current request run again after a delay; 1 means in the next iteration. */

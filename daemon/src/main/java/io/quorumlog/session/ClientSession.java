@@ -106,6 +106,7 @@ public final class ClientSession {
                 }
                 case TEXT -> {
                     taken = interruptActive() && isTaken(context.replyTurn());
+                    context.onAttempt(taken);
                     if (taken) {
                         position += parser.consumed();
                         CommandDispatcher.beginLongText(parser.request(), context, text);
@@ -115,6 +116,7 @@ public final class ClientSession {
                 }
                 case OVERSIZE -> {
                     // Its bytes are gone, so the request can't be offered again. Its reply waits instead.
+                    context.onAttempt(true); // It may have waited, while its user still had more permissions.
                     position += parser.consumed();
                     failLate(
                             Errors.oversize(parser.request(), context.auth(), maxEntryBytes, parser.maxRequestBytes()));

@@ -3,6 +3,7 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Progress;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
@@ -10,9 +11,9 @@ import io.quorumlog.stream.Streams;
 
 /**
  * XDEL, DEL and UNLINK. A batch must fit a peer frame, so a request with many arguments runs in parts, one per iteration.
- * Only each part is atomic. An instance holds one connection's progress.
+ * Only each part is atomic. An instance holds one request's progress.
  */
-public final class DeleteCommands {
+public final class DeleteCommands implements Progress {
     private static final int IDS_PER_PART = 32;
     private static final int KEYS_PER_PART = 128;
 
@@ -39,16 +40,21 @@ public final class DeleteCommands {
     }
 
     private static DeleteCommands of(final CommandContext context) {
-        return context.state(DeleteCommands.class, unused -> new DeleteCommands());
+        return context.progress(DeleteCommands.class, unused -> new DeleteCommands());
+    }
+
+    @Override
+    public void reset() {
+        next = 0;
+        deleted = 0;
+        changedParts = 0;
     }
 
     private Outcome run(final Request request, final boolean isXdel, final CommandContext context) {
         final ReplicatedLog log = context.log();
-        if (!context.isRetry() || next == 0) {
+        if (next == 0) {
             next = isXdel ? 2 : 1;
             searched = next;
-            deleted = 0;
-            changedParts = 0;
         }
         Outcome outcome = deleted > 0 && (!log.isLeader() || log.term() != term)
                 ? context.fail(WriteReply.UNCERTAIN)
@@ -57,7 +63,6 @@ public final class DeleteCommands {
             term = log.term();
             outcome = isXdel ? deleteMessages(request, context) : deleteStreams(request, context);
         }
-        next = outcome == Outcome.TAKEN ? 0 : next;
         return outcome;
     }
 

@@ -3,6 +3,7 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Progress;
 import io.quorumlog.command.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The progress of a connection's XACK or XGROUP DELCONSUMER. One whose effects exceed a batch runs in parts, one per
  * iteration, and only each part is atomic.
  */
-final class Parts {
+final class Parts implements Progress {
     /** Where the next part starts; 0 before the first one. */
     int position;
 
@@ -21,14 +22,11 @@ final class Parts {
     private Parts() {}
 
     static Parts of(final CommandContext context) {
-        final Parts parts = context.state(Parts.class, unused -> new Parts());
-        if (!context.isRetry()) {
-            parts.reset();
-        }
-        return parts;
+        return context.progress(Parts.class, unused -> new Parts());
     }
 
-    private void reset() {
+    @Override
+    public void reset() {
         position = 0;
         total = 0;
         changedParts = 0;

@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Progress;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 
@@ -8,14 +9,17 @@ import io.quorumlog.stream.Streams;
  * Reads the index nodes for many IDs, as many per iteration as the ration of disk reads allows. The command then finds them
  * in a cache, and runs in one step. It keeps no results, so no change in between can make it wrong, and it always ends.
  */
-final class Prefetch {
+final class Prefetch implements Progress {
     private int done;
 
     /** The progress of the connection's current request. */
     static Prefetch of(final CommandContext context) {
-        final Prefetch prefetch = context.state(Prefetch.class, unused -> new Prefetch());
-        prefetch.done = context.isRetry() ? prefetch.done : 0;
-        return prefetch;
+        return context.progress(Prefetch.class, unused -> new Prefetch());
+    }
+
+    @Override
+    public void reset() {
+        done = 0;
     }
 
     /** Continues in the selected stream. Returns false if the rest must wait for the next iteration. */
