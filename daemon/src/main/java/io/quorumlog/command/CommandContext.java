@@ -294,7 +294,7 @@ public final class CommandContext {
 
     public Transaction transaction() {
         if (transaction == null) {
-            transaction = new Transaction(node.transactionMemory(), node.readMemory());
+            transaction = new Transaction(node);
         }
         return transaction;
     }

@@ -14,7 +14,10 @@ public final class NodeContext {
     private final LogRecord view = new LogRecord();
     private final ReadOptions readOptions = new ReadOptions();
     private final ReadMemory readMemory = new ReadMemory();
-    private final TransactionMemory transactionMemory = new TransactionMemory();
+    // Watches and open transactions have no time limit, so they must not use what more important requests need.
+    private final ReadMemory watchMemory = new ReadMemory();
+    private final TransactionMemory writersMemory = new TransactionMemory(TransactionMemory.WRITERS_BYTES);
+    private final TransactionMemory readersMemory = new TransactionMemory(TransactionMemory.READERS_BYTES);
     private final BlockedReaders blockedReaders;
     private @Nullable String lastLeaderAddress;
 
@@ -53,8 +56,12 @@ public final class NodeContext {
         return readMemory;
     }
 
-    TransactionMemory transactionMemory() {
-        return transactionMemory;
+    ReadMemory watchMemory() {
+        return watchMemory;
+    }
+
+    TransactionMemory transactionMemory(final boolean mayAppend) {
+        return mayAppend ? writersMemory : readersMemory;
     }
 
     /** A flyweight for reading entries, valid during one call. */

@@ -1,6 +1,9 @@
 package io.quorumlog.command;
 
-/** Bounds the heap that all stream reads hold while they block or send their replies. Small ones are always allowed. */
+/**
+ * Bounds the heap that all stream reads hold while they block or send their replies. Small ones are always allowed. Watches
+ * have an instance of their own.
+ */
 public final class ReadMemory {
     public static final int SHARED_BYTES = 4 * 1024 * 1024;
 

@@ -31,9 +31,10 @@ public final class Transaction {
         void onAppend(long seq, DirectBuffer payload, int offset, int length, boolean isLast);
     }
 
-    private final TransactionMemory memory;
+    private final NodeContext node;
     private final WatchedKeys watched;
     private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
+    private TransactionMemory memory;
     private byte[] bytes = TransactionMemory.NOTHING;
 
     private boolean isOpen;
@@ -53,13 +54,15 @@ public final class Transaction {
     private int firstSeqPosition;
     private int lastSeqPosition;
 
-    Transaction(final TransactionMemory memory, final ReadMemory readMemory) {
-        this.memory = memory;
-        watched = new WatchedKeys(readMemory);
+    Transaction(final NodeContext node) {
+        this.node = node;
+        memory = node.transactionMemory(false);
+        watched = new WatchedKeys(node.watchMemory());
     }
 
     /** If MULTI is not supported, all commands until EXEC must be refused too. */
-    public void begin(final boolean supported, final long nowNs) {
+    public void begin(final boolean supported, final boolean mayAppend, final long nowNs) {
+        memory = node.transactionMemory(mayAppend);
         isOpen = true;
         isSupported = supported;
         failure = null;

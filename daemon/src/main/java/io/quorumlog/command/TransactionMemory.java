@@ -7,11 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the heap that all open transactions hold. One that needs more than a kilobyte may have to wait. The oldest always gets it, so they can't
+ * Bounds the heap that open transactions hold. One that needs more than a kilobyte may have to wait. The oldest always gets it, so they can't
  * all wait for each other, and is aborted if it keeps others waiting for long.
  */
 final class TransactionMemory {
-    static final int SHARED_BYTES = 8 * 1024 * 1024;
+    // The budgets for users that may append, and for all others.
+    static final int WRITERS_BYTES = 8 * 1024 * 1024;
+    static final int READERS_BYTES = 1024 * 1024;
+
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int FIRST_BYTES = 1024;
@@ -23,16 +26,21 @@ final class TransactionMemory {
     /** Oldest first. */
     private final Set<Transaction> holders = new LinkedHashSet<>();
 
+    private final int sharedBytes;
     private long takenBytes;
     /** A released buffer, so that one client's transactions reuse it. */
     private byte[] spare = NOTHING;
 
+    TransactionMemory(final int sharedBytes) {
+        this.sharedBytes = sharedBytes;
+    }
+
     /** Returns a buffer of at least this size with the contents of the old one, or null if the transaction must wait. */
     byte @Nullable [] grow(final Transaction transaction, final byte[] old, final int needed, final long nowNs) {
-        final boolean takesSpare = spare.length >= needed && takenBytes + spare.length <= SHARED_BYTES;
+        final boolean takesSpare = spare.length >= needed && takenBytes + spare.length <= sharedBytes;
         final int doubled = Math.min(BATCH_BYTES, Math.max(FIRST_BYTES, 2 * old.length));
         final int size = takesSpare ? spare.length : Math.max(needed, doubled);
-        while (size > FIRST_BYTES && takenBytes + size - old.length > SHARED_BYTES && !holders.isEmpty()) {
+        while (size > FIRST_BYTES && takenBytes + size - old.length > sharedBytes && !holders.isEmpty()) {
             final Transaction oldest = holders.iterator().next();
             if (oldest == transaction) {
                 break;

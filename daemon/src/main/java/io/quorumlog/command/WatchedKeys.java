@@ -35,7 +35,7 @@ public final class WatchedKeys {
         }
         final int bytes = heldBytes + WATCH_BYTES + 2 * name.length;
         if (!memory.resize(heldBytes, bytes)) {
-            return "OOM too many keys are being watched or read; try again, or watch fewer keys";
+            return "OOM too many keys are being watched; try again, or watch fewer keys";
         }
         heldBytes = bytes;
         term = watches.isEmpty() ? log.term() : term;
@@ -45,6 +45,7 @@ public final class WatchedKeys {
 
     /** A WATCH has failed. An EXEC that was pipelined after it must not run without its protection. */
     public void onRefused() {
+        clear();
         wasRefused = true;
     }
 

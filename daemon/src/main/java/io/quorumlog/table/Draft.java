@@ -103,7 +103,9 @@ public final class Draft {
     }
 
     long append(final byte kind, final DirectBuffer payload, final int length) {
-        entries.add(new Entry(kind, copy(payload, 0, length)));
+        // A larger message can only be appended as the draft's only one, so nothing overwrites it before that.
+        final boolean isAlone = length > MAX_BATCH_BYTES;
+        entries.add(new Entry(kind, isAlone ? new UnsafeBuffer(payload, 0, length) : copy(payload, 0, length)));
         payloadBytes += length;
         return nextIndex() - 1;
     }

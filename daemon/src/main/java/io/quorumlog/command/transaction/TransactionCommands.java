@@ -2,6 +2,7 @@ package io.quorumlog.command.transaction;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RespLimits;
@@ -63,7 +64,8 @@ public final class TransactionCommands {
                 : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
                         + " DISCARD. " + LevelMessages.needed(log.status(), "MULTI", Level.WRITERS));
         if (outcome == Outcome.TAKEN) {
-            context.transaction().begin(isSupported, log.nowNs());
+            final boolean mayAppend = context.auth().permission().implies(Permission.APPEND);
+            context.transaction().begin(isSupported, mayAppend, log.nowNs());
         }
         return outcome;
     }
