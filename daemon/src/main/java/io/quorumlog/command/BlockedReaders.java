@@ -189,6 +189,9 @@ public final class BlockedReaders {
     }
 
     private boolean mayWake(final int woken) {
+        if (!log.streams().work().mayStart()) {
+            return woken == 0;
+        }
         return woken < LEAST_WAKES
                 || (woken < MOST_WAKES && log.streams().reader().maySeek());
     }

@@ -243,15 +243,17 @@ public final class GroupWriter {
     }
 
     /**
-     * Delivers new messages to the active consumer, as many as the reservation covers, and returns their number.
+     * Delivers new messages to the active consumer, as many as the reservation and the reader allow. Returns their number.
      *
      * @param most at most the group's lag
      * @param isTracked whether they become pending
      */
-    public int deliver(final StreamTree tree, final int most, final boolean isTracked, final long nowMs) {
+    public int deliver(final Streams streams, final int most, final boolean isTracked, final long nowMs) {
+        final StreamTree tree = streams.tree();
+        final StreamReader reader = streams.reader();
         final long first = tree.rankAfter(group.lastId);
         int count = 0;
-        for (; count < most && (!isTracked || mayAssign()); count++) {
+        for (; count < most && (count == 0 || reader.mayExtendChange()) && (!isTracked || mayAssign()); count++) {
             tree.find(first + count);
             moveTo(tree.id(), entriesReadWith(tree.id(), first + count == tree.first()));
             if (isTracked) {

@@ -20,6 +20,9 @@ public final class StreamReader {
     /** A message that is at most this many entries from the previous one is cheap to find. */
     private static final int NEAR_ENTRIES = 64;
 
+    /** Enough for a thousand consecutive messages. */
+    private static final int READS_PER_CHANGE = 128;
+
     private final ReplicaLog log;
     private final Proposer proposer;
     private final int seeksPerIteration;
@@ -29,6 +32,8 @@ public final class StreamReader {
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
     private final Pointers drafted = new Pointers();
     private long seeks;
+    private long seeksBeforeChange;
+    private long nodeVisits;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
     private static final class CachedNode {
@@ -57,6 +62,20 @@ public final class StreamReader {
         return seeks < seeksPerIteration;
     }
 
+    /** Starts a change that cannot pause, but may end early. */
+    public void beginChange() {
+        seeksBeforeChange = seeks;
+    }
+
+    /** Whether that change should take on a further message. Only its own reads count, so other clients can't shorten it. */
+    public boolean mayExtendChange() {
+        return seeks - seeksBeforeChange < READS_PER_CHANGE;
+    }
+
+    long nodeVisits() {
+        return nodeVisits;
+    }
+
     /**
      * The message at a log index, valid until the log is used again.
      *
@@ -69,6 +88,7 @@ public final class StreamReader {
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     Pointers node(final long index) {
+        nodeVisits++;
         if (index > log.lastIndex() && proposer.draft().isOpen()) {
             final DirectBuffer payload = proposer.draft().payload(index);
             return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));

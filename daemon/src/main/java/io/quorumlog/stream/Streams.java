@@ -20,6 +20,7 @@ public final class Streams {
     private final RowMap rows;
     private final StreamRow stream = new StreamRow();
     private final StreamReader reader;
+    private final Work work;
     private final StreamIndex index;
     private final StreamWriter writer;
     private final StreamTree tree;
@@ -36,6 +37,7 @@ public final class Streams {
         this.table = table;
         rows = table.rows();
         reader = new StreamReader(log, proposer, table.limits().streamSeeks());
+        work = new Work(rows, reader);
         index = new StreamIndex(table, proposer, reader);
         groups = new Groups(log, rows, proposer, stream);
         watches = new Watches(rows, stream);
@@ -54,6 +56,7 @@ public final class Streams {
         wallMs = wallClockMs;
         mayExpire = isExpiring;
         reader.onIteration();
+        work.onIteration();
         groups.time(wallClockMs);
     }
 
@@ -160,6 +163,10 @@ public final class Streams {
 
     public StreamReader reader() {
         return reader;
+    }
+
+    public Work work() {
+        return work;
     }
 
     public IdmpRows idmp() {

@@ -41,6 +41,17 @@ class ColdStreamTest {
         assertEquals(MESSAGES - 32, member.number("XLEN rare"));
     }
 
+    @Test
+    void lagsAreSpreadOverIterationsAlsoInALaterRequest() {
+        for (int i = 1; i <= 32; i++) {
+            member.ask("XGROUP CREATE empty g" + i + " 0 MKSTREAM", "XGROUP CREATE rare g" + (10 + i) + " " + 18 * i);
+        }
+        member.ask("XINFO GROUPS empty");
+        member.stream.dropPageCache();
+        final String reply = askWithinRation("XINFO GROUPS rare", "576-0") + member.ask();
+        assertTrue(reply.startsWith("*32 ") && reply.contains(":582"), reply);
+    }
+
     /** Also checks that the log grows in at most one iteration. */
     private String askWithinRation(final String request, final String lastPart) {
         final StringBuilder reply = new StringBuilder();

@@ -53,7 +53,7 @@ final class Claim {
     }
 
     /**
-     * Examines the candidates in order, until {@code most} have changed or the batch is full.
+     * Examines the candidates in order, until {@code most} have changed or the batch is full, or too many nodes are read.
      *
      * @param countsDropped whether dropped messages count towards {@code most}
      * @return null if it has run; otherwise it has changed nothing
@@ -64,6 +64,7 @@ final class Claim {
         if (error != null) {
             return WriteReply.refuse(error, context);
         }
+        streams.work().add(candidates.size());
         if (!Prefetch.of(context).run(candidates, streams)) {
             return context.retryIn(1);
         }
@@ -74,9 +75,13 @@ final class Claim {
             writer.moveTo(lastId, groups.row().entriesRead());
         }
         final StreamTree tree = streams.tree();
+        streams.reader().beginChange();
         for (;
                 examined < candidates.size() && claimed.size() + (countsDropped ? dropped.size() : 0) < most;
                 examined++) {
+            if (!streams.reader().mayExtendChange()) {
+                break; // The prefetched nodes did not fit the cache.
+            }
             final StreamId id = candidates.get(examined);
             final Action action = decide(id, tree);
             if (action != Action.NONE && !reserve()) {

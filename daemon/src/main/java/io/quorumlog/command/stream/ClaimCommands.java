@@ -21,7 +21,7 @@ public final class ClaimCommands {
     private ClaimCommands() {}
 
     public static Outcome xclaim(final Request request, final CommandContext context) {
-        Outcome refusal = StreamChecks.write(request, context);
+        Outcome refusal = StreamChecks.search(request, context);
         if (refusal != null) {
             return refusal;
         }
@@ -100,7 +100,7 @@ public final class ClaimCommands {
                 error = Arguments.SYNTAX_ERROR;
             }
         }
-        final Outcome refusal = error != null ? context.fail(error) : StreamChecks.write(request, context);
+        final Outcome refusal = error != null ? context.fail(error) : StreamChecks.search(request, context);
         if (refusal != null) {
             return refusal;
         }

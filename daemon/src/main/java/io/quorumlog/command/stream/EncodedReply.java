@@ -5,9 +5,13 @@ import io.quorumlog.command.ReadMemory;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.StreamTree;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.Work;
 import java.util.Arrays;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A part of a reply that is encoded at once, because it describes rows that may change before the client takes it. */
@@ -15,17 +19,34 @@ final class EncodedReply implements ReplyOutput {
     /** Leaves room for the rest of the plan. */
     private static final int MAX_BYTES = ReadMemory.SHARED_BYTES - 16 * 1024;
 
-    static final String TOO_LARGE =
-            "ERR the reply would exceed 4 MiB; ask for fewer entries, or delete unused groups and consumers";
+    private static final int BYTES_PER_STEP = 4;
+    /** A lag's position and ID, in lists that may be half empty. */
+    private static final int LAG_BYTES = 2 * (Integer.BYTES + IdList.BYTES_PER_ID);
+
+    private static final String ADVICE = "; ask for fewer entries, or delete unused groups and consumers";
 
     final Replies replies;
 
+    private final Streams streams;
+    private final long lastStep;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    // Where lags are to be inserted, and after which IDs they count.
+    private final IntArrayList lagOffsets = new IntArrayList();
+    private final IdList lagIds = new IdList();
     private int length;
+    private boolean isTooSlow;
 
     EncodedReply(final CommandContext context) {
+        streams = context.log().streams();
+        lastStep = streams.work().steps() + Work.MAX_STEPS;
         replies = new Replies(this, context.node().traffic().errors());
         replies.speakResp3(context.replies().isResp3());
+    }
+
+    /** The number of the selected stream's messages after an ID. That may take disk reads, so it is found while sending. */
+    void lag(final StreamId after) {
+        lagOffsets.addInt(length);
+        lagIds.add(after);
     }
 
     void id(final StreamId id) {
@@ -37,33 +58,65 @@ final class EncodedReply implements ReplyOutput {
         replies.integer(value);
     }
 
-    /** Whether it is too large to be sent. Loops must stop then. */
+    /** Loops must stop when this is false. The reply is then an error. */
+    boolean mayContinue() {
+        isTooSlow = isTooSlow || streams.work().steps() > lastStep;
+        return !isTooSlow && !isOverfull();
+    }
+
     @Override
     public boolean isOverfull() {
-        return length > MAX_BYTES;
+        return bytes() > MAX_BYTES;
+    }
+
+    private int bytes() {
+        return length + lagIds.size() * LAG_BYTES;
     }
 
     /** Returns the plan with this as its next step, or else the plan of an error. */
     ReplyPlan addTo(final ReplyPlan plan) {
-        return isOverfull()
-                ? ReplyPlan.error(TOO_LARGE)
-                : plan.addStep(new Bytes(Arrays.copyOf(buffer.byteArray(), length)), length);
+        streams.work().add(bytes() / BYTES_PER_STEP);
+        if (isOverfull() || isTooSlow) {
+            return ReplyPlan.error("ERR the reply would " + (isTooSlow ? "take too long" : "exceed 4 MiB") + ADVICE);
+        }
+        final byte[] snapshot =
+                lagIds.size() == 0 ? new byte[0] : streams.tree().snapshot();
+        final Bytes step = new Bytes(Arrays.copyOf(buffer.byteArray(), length), lagOffsets, lagIds, snapshot);
+        return plan.addStep(step, bytes() + snapshot.length);
     }
 
     private static final class Bytes implements ReplyPlan.Step {
         private final UnsafeBuffer bytes;
+        private final IntArrayList lagOffsets;
+        private final IdList lagIds;
+        private final byte[] snapshot;
         private int done;
+        private int lagsDone;
 
-        Bytes(final byte[] bytes) {
+        Bytes(final byte[] bytes, final IntArrayList lagOffsets, final IdList lagIds, final byte[] snapshot) {
             this.bytes = new UnsafeBuffer(bytes);
+            this.lagOffsets = lagOffsets;
+            this.lagIds = lagIds;
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public boolean readsLog() {
+            return lagsDone < lagIds.size();
         }
 
         @Override
         public boolean write(final CommandContext context) {
-            final int piece = Math.min(bytes.capacity() - done, context.output().room());
-            context.replies().bytes(bytes, done, piece);
-            done += piece;
-            return done == bytes.capacity();
+            final int end = readsLog() ? lagOffsets.getInt(lagsDone) : bytes.capacity();
+            if (done == end && readsLog()) {
+                final StreamTree tree = context.log().streams().tree(snapshot);
+                context.replies().integer(tree.end() - tree.rankAfter(lagIds.get(lagsDone++)));
+            } else {
+                final int piece = Math.min(end - done, context.output().room());
+                context.replies().bytes(bytes, done, piece);
+                done += piece;
+            }
+            return done == bytes.capacity() && !readsLog();
         }
     }
 

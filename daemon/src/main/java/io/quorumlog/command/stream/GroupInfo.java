@@ -33,20 +33,9 @@ final class GroupInfo {
         replies = out.replies;
     }
 
-    /** Reads the nodes that the groups' lags need. Returns false if the rest must wait for the next iteration. */
-    static boolean prefetch(final CommandContext context) {
-        final Streams streams = context.log().streams();
-        final Groups groups = streams.groups();
-        final IdList positions = new IdList();
-        for (boolean has = groups.first(); has; has = groups.next()) {
-            positions.add(groups.row().lastId());
-        }
-        return Prefetch.of(context).run(positions, streams);
-    }
-
     EncodedReply groups() {
         replies.arrayHeader(groups.count());
-        for (boolean has = groups.first(); has && !out.isOverfull(); has = groups.next()) {
+        for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
             begin(6, group.name());
             out.field("consumers", group.consumers());
             out.field("pending", group.pending());
@@ -58,7 +47,7 @@ final class GroupInfo {
     /** Of the selected group. */
     EncodedReply consumers() {
         replies.arrayHeader((int) group.consumers());
-        for (boolean has = consumer.first(); has && !out.isOverfull(); has = consumer.next()) {
+        for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
             begin(3, consumer.name());
             out.field("pending", consumer.pending());
             out.field("idle", groups.idleMs(consumer.seenMs()));
@@ -69,7 +58,7 @@ final class GroupInfo {
     /** @param most pending messages per group and per consumer */
     EncodedReply full(final long most) {
         replies.arrayHeader(groups.count());
-        for (boolean has = groups.first(); has && !out.isOverfull(); has = groups.next()) {
+        for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
             begin(7, group.name());
             position();
             pendingOfGroup(most);
@@ -93,7 +82,12 @@ final class GroupInfo {
         } else {
             replies.integer(group.entriesRead());
         }
-        out.field("lag", group.lag(streams.tree()));
+        replies.bulk("lag");
+        if (streams.tree().hasAfter(group.lastId())) {
+            out.lag(group.lastId());
+        } else {
+            replies.integer(0);
+        }
     }
 
     private int beginPending(final long count, final long most) {
@@ -108,7 +102,7 @@ final class GroupInfo {
         final PendingCursor pending = groups.pending();
         final ConsumerNames names = new ConsumerNames(groups);
         pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
-        for (int left = beginPending(group.pending(), most); left > 0 && !out.isOverfull(); left--, pending.next()) {
+        for (int left = beginPending(group.pending(), most); left > 0 && out.mayContinue(); left--, pending.next()) {
             replies.arrayHeader(4);
             out.id(pending.id());
             names.write(pending.consumer(), replies);
@@ -118,10 +112,10 @@ final class GroupInfo {
     }
 
     private void fullConsumers(final long most) {
-        final Map<Long, List<Delivery>> deliveries = out.isOverfull() ? Map.of() : oldestByConsumer(most);
+        final Map<Long, List<Delivery>> deliveries = out.mayContinue() ? oldestByConsumer(most) : Map.of();
         replies.bulk("consumers");
         replies.arrayHeader((int) group.consumers());
-        for (boolean has = consumer.first(); has && !out.isOverfull(); has = consumer.next()) {
+        for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
             begin(4, consumer.name());
             out.field("seen-time", consumer.seenMs());
             beginPending(consumer.pending(), most);

@@ -9,6 +9,7 @@ import io.quorumlog.stream.PendingCursor;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.Work;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,6 +24,8 @@ final class GroupPoll {
             "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
                     + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
                     + " just return an empty result set.";
+
+    private static final String TOO_SLOW = "ERR the request would search too many pending messages; name fewer streams";
 
     enum Result {
         /** The plan has a stream or an error. */
@@ -123,15 +126,33 @@ final class GroupPoll {
             plan = ReplyPlan.error(error);
             return Result.ANSWERED;
         }
+        final Result unprepared = prefetchHistories();
+        return unprepared != null ? unprepared : deliver();
+    }
+
+    /** Returns null if the delivery may follow. That repeats these searches, so they get only half of the steps. */
+    private @Nullable Result prefetchHistories() {
+        final long lastStep = streams.work().steps() + Work.MAX_STEPS / 2;
         for (final Source source : sources) {
             final StreamId after = source.after();
-            if (after != null) {
-                select(source);
-                if (!source.prefetch().run(history(after), streams)) {
-                    return Result.SEEKING;
-                }
+            if (after == null) {
+                continue;
+            }
+            if (streams.work().steps() > lastStep) {
+                plan = ReplyPlan.error(TOO_SLOW);
+                return Result.ANSWERED;
+            }
+            select(source);
+            if (!source.prefetch().run(history(after), streams)) {
+                return Result.SEEKING;
             }
         }
+        return null;
+    }
+
+    private Result deliver() {
+        final long lastStep = streams.work().steps() + Work.MAX_STEPS;
+        streams.reader().beginChange();
         answeredStreams = 0;
         hasDelivered = false;
         final ReplyPlan parts = new ReplyPlan();
@@ -139,6 +160,9 @@ final class GroupPoll {
             final StreamId after = source.after();
             if (!(after == null ? deliverNew(source, parts) : deliverAgain(source, after, parts)) && !hasDelivered) {
                 return Result.HELD_UP;
+            }
+            if (hasDelivered && streams.work().steps() > lastStep) {
+                break; // It names a stream many times, whose history it has just extended.
             }
         }
         if (hasChanged) {
@@ -219,6 +243,9 @@ final class GroupPoll {
 
     /** Returns false if there are messages, but Raft accepts nothing now. */
     private boolean deliverNew(final Source source, final ReplyPlan parts) {
+        if (answeredStreams > 0 && !streams.reader().mayExtendChange()) {
+            return true; // Its messages are left for the next call.
+        }
         final boolean isSeenDue = select(source);
         final StreamTree tree = streams.tree();
         final long room =
@@ -233,7 +260,7 @@ final class GroupPoll {
         if (most > 0) {
             final StreamId from = groups.row().lastId().copy();
             from.increment();
-            final int count = writer.deliver(tree, most, !arguments.isNoAck, groups.nowMs());
+            final int count = writer.deliver(streams, most, !arguments.isNoAck, groups.nowMs());
             addStream(source, parts)
                     .addMessages(new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, count, false));
             hasDelivered = true;
@@ -244,16 +271,16 @@ final class GroupPoll {
 
     /**
      * Returns false if Raft accepts nothing now. The messages are then in the reply without being counted again, as they are
-     * if the table is full. An empty list would tell the consumer that none are pending.
+     * if the table is full or too many nodes were read. An empty list would tell the consumer that none are pending.
      */
     private boolean deliverAgain(final Source source, final StreamId after, final ReplyPlan parts) {
         final boolean isSeenDue = select(source);
         final IdList ids = history(after);
-        final int counted = streams.hasRoom(false) ? ids.size() : 0;
+        final int counted = streams.hasRoom(false) && streams.reader().mayExtendChange() ? ids.size() : 0;
         final boolean isChange = (counted > 0 || isSeenDue) && begin(counted);
         final StreamTree tree = streams.tree();
         int done = 0;
-        for (; isChange && done < counted && writer.mayAssign(); done++) {
+        for (; isChange && done < counted && streams.reader().mayExtendChange() && writer.mayAssign(); done++) {
             final StreamId id = ids.get(done);
             if (MessageList.exists(tree, id) && writer.isPending(id)) {
                 writer.assign(id, groups.nowMs(), writer.deliveries() + 1);

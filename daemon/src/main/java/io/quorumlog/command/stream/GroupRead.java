@@ -57,7 +57,7 @@ public final class GroupRead implements ActiveCommand {
             return Outcome.AFTER_FREE_SLOT;
         }
         final boolean awaitsElection = context.log().reachableLeaderId() == 0 && context.isLibrary();
-        final Outcome refusal = awaitsElection ? null : StreamChecks.write(request, context);
+        final Outcome refusal = awaitsElection ? null : StreamChecks.search(request, context);
         if (refusal != null) {
             return refusal;
         }

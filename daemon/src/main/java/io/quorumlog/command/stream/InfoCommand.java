@@ -35,12 +35,12 @@ public final class InfoCommand {
         if (refusal != null) {
             return refusal;
         }
-        final ReplyPlan plan = context.log().streams().reader().maySeek() ? plan(request, context) : null;
-        return plan == null ? context.retryIn(1) : StreamRead.send(plan, context);
+        return context.log().streams().reader().maySeek()
+                ? StreamRead.send(plan(request, context), context)
+                : context.retryIn(1);
     }
 
-    /** Returns null if it needs more disk reads than this iteration has left. */
-    private static @Nullable ReplyPlan plan(final Request request, final CommandContext context) {
+    private static ReplyPlan plan(final Request request, final CommandContext context) {
         final Streams streams = context.log().streams();
         // Redis looks for the stream before it checks the options.
         if (!StreamChecks.select(request, 2, streams)) {
@@ -52,7 +52,7 @@ public final class InfoCommand {
                     : ReplyPlan.error(GroupChecks.noGroup(request));
         }
         if (Keyword.GROUPS.isAt(request, 1)) {
-            return GroupInfo.prefetch(context) ? new GroupInfo(context).groups().addTo(new ReplyPlan()) : null;
+            return new GroupInfo(context).groups().addTo(new ReplyPlan());
         }
         final String error = optionsError(request);
         if (error != null || request.argumentCount() == 3) {
@@ -60,7 +60,7 @@ public final class InfoCommand {
         }
         final long count = request.argumentCount() == 6 ? Arguments.integer(request, 5) : DEFAULT_COUNT;
         final long most = count < 0 ? DEFAULT_COUNT : count == 0 ? Long.MAX_VALUE : count;
-        return GroupInfo.prefetch(context) ? full(most, context) : null;
+        return full(most, context);
     }
 
     static @Nullable String syntaxError(final Request request) {

@@ -22,6 +22,8 @@ public final class KeyCommands {
     private static final int MAX_PAGE_BYTES = 16 * 1024;
     private static final int MAX_PATTERN_LENGTH = 2 * MessageEntry.MAX_NAME_LENGTH;
 
+    private static final int COMPARISONS_PER_STEP = 16;
+
     private KeyCommands() {}
 
     public static Outcome exists(final Request request, final CommandContext context) {
@@ -90,6 +92,8 @@ public final class KeyCommands {
                 : 0;
         if (pattern != 0) {
             final byte[] glob = request.argumentBytes(pattern);
+            final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
+            context.log().streams().work().add(nameBytes * glob.length / COMPARISONS_PER_STEP);
             names.removeIf(name -> !GlobPattern.matches(glob, name));
         }
         return StreamRead.send(page(next, names), context);

@@ -44,7 +44,7 @@ final class Parts implements Progress {
             return context.fail(WriteReply.UNCERTAIN);
         }
         term = log.term();
-        return StreamChecks.write(request, context);
+        return StreamChecks.search(request, context);
     }
 
     /** Ends a part's batch, and after the last part queues the sum of the counts as the reply. */

@@ -75,7 +75,7 @@ public final class PendingCommand {
         final EncodedReply list = new EncodedReply(context);
         final ConsumerRow row = groups.consumer();
         int listed = 0;
-        for (boolean has = row.first(); has && !list.isOverfull(); has = row.next()) {
+        for (boolean has = row.first(); has && list.mayContinue(); has = row.next()) {
             if (row.pending() > 0) {
                 listed++;
                 list.replies.arrayHeader(2);
@@ -100,7 +100,7 @@ public final class PendingCommand {
                         isOfAll ? PendingCursor.ANY_CONSUMER : groups.consumer().number(),
                         deliveredMs -> groups.idleMs(deliveredMs) >= minIdleMs);
         int listed = 0;
-        for (; has && listed < count && pending.id().compare(to) <= 0 && !list.isOverfull(); listed++) {
+        for (; has && listed < count && pending.id().compare(to) <= 0 && list.mayContinue(); listed++) {
             list.replies.arrayHeader(4);
             list.id(pending.id());
             names.write(pending.consumer(), list.replies);

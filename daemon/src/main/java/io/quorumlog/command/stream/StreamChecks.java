@@ -39,6 +39,12 @@ final class StreamChecks {
         return log.streams().isReady() ? null : context.retryIn(POLL_NS);
     }
 
+    /** Like {@link #write}, for a command whose work depends on the rows that it finds. */
+    static @Nullable Outcome search(final Request request, final CommandContext context) {
+        final Outcome refusal = write(request, context);
+        return refusal != null ? refusal : ration(context);
+    }
+
     /** Like {@link #write}, and keeps the last of the disk space for the commands that remove messages. */
     static @Nullable Outcome add(final Request request, final CommandContext context) {
         final Outcome refusal = write(request, context);
@@ -62,7 +68,12 @@ final class StreamChecks {
         if (context.log().level() < Level.STREAMS) {
             return levelTooLow(request, context);
         }
-        return context.log().streams().isReady() ? null : context.retryIn(POLL_NS);
+        return context.log().streams().isReady() ? ration(context) : context.retryIn(POLL_NS);
+    }
+
+    /** A transaction has waited for its turn as a whole. */
+    private static @Nullable Outcome ration(final CommandContext context) {
+        return context.isDraft() || context.log().streams().work().mayStart() ? null : context.retryIn(1);
     }
 
     private static Outcome levelTooLow(final Request request, final CommandContext context) {

@@ -47,7 +47,7 @@ public final class TransactionConditions {
 
     /** Returns null if this node can decide stream commands now. */
     public static @Nullable Outcome readiness(final Request exec, final CommandContext context) {
-        return StreamChecks.write(exec, context);
+        return StreamChecks.search(exec, context);
     }
 
     /**

@@ -15,9 +15,9 @@ import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.StreamReader;
+import io.quorumlog.stream.Work;
 import io.quorumlog.table.Draft;
 import java.util.List;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionRun {
     private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
-
-    /** They may search many rows without a reply or an effect that another limit would count. */
-    private static final Set<Command> SLOW = Set.of(Command.SCAN, Command.XPENDING, Command.XAUTOCLAIM);
-
-    /** Of those, and of the further parts of commands that take several iterations outside of a transaction. */
-    private static final int MAX_SLOW_STEPS = 256;
 
     /** Each attempt may read this many more nodes than the one before it, whose nodes are in a cache by then. */
     private static final int READS_PER_ATTEMPT = 256;
@@ -48,7 +42,9 @@ final class TransactionRun {
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final HeldReplies replies = new HeldReplies();
-    private int slowSteps;
+    private final long lastStep;
+    /** Whether a command has run in several parts. */
+    private boolean hasParts;
 
     TransactionRun(final CommandContext context, final TransactionCommands.Handlers handlers) {
         this.context = context;
@@ -57,6 +53,7 @@ final class TransactionRun {
         transaction = context.transaction();
         draft = log.proposer().draft();
         reader = log.streams().reader();
+        lastStep = log.streams().work().steps() + Work.MAX_STEPS;
         requests = transaction.requests();
         parser.holdLarge(true);
     }
@@ -147,7 +144,7 @@ final class TransactionRun {
             outcome = handlers.run(command, request, inner);
             inner.onAttempt(outcome == Outcome.TAKEN);
             inner.pending().answer(inner);
-            slowSteps += outcome != Outcome.TAKEN || SLOW.contains(command) ? 1 : 0;
+            hasParts |= outcome != Outcome.TAKEN;
             final String limit = brokenLimit();
             if (limit != null) {
                 return abort(limit);
@@ -181,16 +178,16 @@ final class TransactionRun {
         if (draft.effectBytes() > Draft.MAX_EFFECT_BYTES) {
             return limit("the rows that a transaction changes are", Draft.MAX_EFFECT_BYTES);
         }
-        // A single step fits a batch, even if its message is larger than a batch of several.
-        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || slowSteps > 0)) {
+        // A single part fits a batch, even if its message is larger than a batch of several.
+        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
             return limit("the log entries of a transaction are", Draft.MAX_BATCH_BYTES);
         }
         if (replies.bytes() > MAX_REPLY_BYTES) {
             return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
         }
-        return slowSteps > MAX_SLOW_STEPS
-                ? "a transaction is limited to " + MAX_SLOW_STEPS
-                        + " SCANs, XPENDINGs, XAUTOCLAIMs and further parts of long commands; nothing was executed"
+        return log.streams().work().steps() > lastStep
+                ? "a transaction is limited to " + Work.MAX_STEPS
+                        + " steps of work; nothing was executed, so split it or search less"
                 : null;
     }
 

@@ -1,0 +1,138 @@
+package io.quorumlog.replica;
+
+import static io.quorumlog.replica.GroupReplies.adds;
+import static io.quorumlog.replica.GroupReplies.ids;
+import static io.quorumlog.replica.GroupReplies.range;
+import static io.quorumlog.replica.GroupReplies.words;
+import static io.quorumlog.replica.StreamTransactionTest.exec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.table.TableLimits;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No request holds the event loop for long. These tests count work instead of measuring time. */
+class RequestWorkTest {
+    private static final int RUNS = 4000;
+    private static final String TOO_SLOW = "-EXECABORT a transaction is limited to 1000000 steps";
+
+    private SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT);
+
+    /** Gives each pending message a row of its own. The last one belongs to the consumer z. */
+    private void deliverSingly() {
+        member.ask(adds("s", 1, RUNS + 2));
+        member.ask("XGROUP CREATE s g 0");
+        member.ask(IntStream.rangeClosed(0, RUNS)
+                .mapToObj(i -> "XREADGROUP GROUP g " + (i == RUNS ? "z" : "c" + i % 2) + " COUNT 1 STREAMS s >")
+                .toArray(String[]::new));
+    }
+
+    private static String[] times(final int count, final String command) {
+        return Collections.nCopies(count, command).toArray(String[]::new);
+    }
+
+    private long steps() {
+        return member.replica.table().rows().steps();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"XINFO STREAM s FULL COUNT 1", "XREADGROUP GROUP g z STREAMS s 0", "XPENDING s g - + 1 z"})
+    void transactionThatSearchesTooMuchIsAborted(final String search) {
+        deliverSingly();
+        assertTrue(exec(member.client, times(100, search)).startsWith("*100 "));
+        final long before = steps();
+        assertTrue(exec(member.client, times(1000, search)).startsWith(TOO_SLOW));
+        assertTrue(steps() - before < 1_100_000);
+    }
+
+    @Test
+    void replyThatIsTooLargeAbortsATransaction() {
+        member.ask(adds("s", 1, 15_000));
+        member.ask("XGROUP CREATE s g 0");
+        member.ask(times(15, "XREADGROUP GROUP g " + "c".repeat(256) + " STREAMS s >"));
+        assertTrue(exec(member.client, "XPENDING s g - + 15000", "PING").startsWith(TOO_SLOW));
+    }
+
+    @Test
+    void patternMatchingCounts() {
+        IntStream.range(10, 70).forEach(i -> member.ask("XADD " + "n".repeat(250) + i + " 1 f v"));
+        final String scan = "SCAN 0 COUNT 100 MATCH *" + "n".repeat(125) + "x";
+        assertTrue(exec(member.client, times(20, scan)).startsWith(TOO_SLOW));
+    }
+
+    @Test
+    void readOfManyHistoriesIsBounded() {
+        deliverSingly();
+        final long before = steps();
+        member.assertError(
+                "ERR the request would search too many pending messages",
+                "XREADGROUP GROUP g z STREAMS" + " s".repeat(1000) + " 0".repeat(1000));
+        // This consumer has no history until the request has delivered to it.
+        final String reply = member.ask("XREADGROUP GROUP g new STREAMS s" + " s".repeat(999) + " >" + " 0".repeat(999));
+        assertEquals(RUNS + 2, ids(reply).get(1));
+        assertTrue(steps() - before < 2_000_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XPENDING s g - + 1 z", "XREADGROUP GROUP g z STREAMS s 0", "MULTI;XPENDING s g - + 1 z;EXEC"})
+    void searchesOfManyClientsAreSpreadOverIterations(final String requests) {
+        deliverSingly();
+        final List<ReplicaClient> clients =
+                IntStream.range(0, 200).mapToObj(unused -> member.connect()).toList();
+        clients.forEach(client -> client.send(requests.split(";", -1)));
+        for (int i = 0; i < 50; i++) {
+            final long before = steps();
+            member.iterate();
+            assertTrue(steps() - before < 300_000, "iteration " + i);
+        }
+        clients.forEach(client -> assertEquals(List.of(RUNS + 1), ids(client.replies())));
+    }
+
+    @Test
+    @Tag("slow")
+    void reportOnTooManyConsumersIsRefused() {
+        member.ask("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g z STREAMS s >");
+        member.ask(IntStream.range(0, 65_000)
+                .mapToObj(i -> "XGROUP CREATECONSUMER s g " + i)
+                .toArray(String[]::new));
+        for (final String report : List.of("XPENDING s g", "XINFO CONSUMERS s g", "XINFO STREAM s FULL")) {
+            assertTrue(member.ask(report).matches("-ERR the reply would take too long.* consumers"), report);
+        }
+    }
+
+    @Test
+    void readOfManyStreamsLeavesSomeForTheNextCall() {
+        final List<Integer> names = range(1, 300);
+        for (final int name : names) {
+            member.ask(adds(Integer.toString(name), 100 * name, 100 * name + 15));
+            member.ask("XGROUP CREATE " + name + " g " + (100 * name + 14));
+        }
+        final String read = "XREADGROUP GROUP g c STREAMS " + words(names) + " >".repeat(names.size());
+        final List<Integer> delivered = new ArrayList<>(ids(member.ask(read)));
+        assertEquals(128, delivered.size());
+        delivered.addAll(ids(member.ask(read, read)));
+        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), delivered);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID", "XREADGROUP GROUP g c STREAMS s 0", "XREADGROUP GROUP h c STREAMS s >"})
+    void commandEndsEarlyIfItsNodesDoNotFitTheCache(final String command) {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 2, 32));
+        member.ask(adds("s", 1, 2000));
+        member.ask("XGROUP CREATE s g 0", "XGROUP CREATE s h 0");
+        member.ask(times(50, "XREADGROUP GROUP g c STREAMS s >"));
+
+        final List<Integer> reply = ids(member.ask(command));
+        final List<Integer> messages = reply.subList(command.startsWith("XAUTOCLAIM") ? 1 : 0, reply.size());
+        assertTrue(messages.size() > 50 && messages.size() < 1000, messages.size() + " messages");
+        assertEquals(range(1, messages.size()), messages);
+    }
+}
