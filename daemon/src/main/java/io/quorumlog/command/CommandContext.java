@@ -31,6 +31,7 @@ public final class CommandContext {
     private boolean isSubscriber;
     private boolean mayBlock = true;
     private boolean isDraft;
+    private int draftedMessages;
     private boolean hasQuit;
     private boolean wasRedirected;
     private boolean isLibrary;
@@ -65,6 +66,19 @@ public final class CommandContext {
     /** Whether the command runs within EXEC, which has checked its conditions, and holds back its reply. */
     public boolean isDraft() {
         return isDraft;
+    }
+
+    /** Counts a message as acknowledged. In a draft it is not, so EXEC does that after the commit. */
+    public void countMessage() {
+        if (isDraft) {
+            draftedMessages++;
+        } else {
+            node.traffic().countMessage();
+        }
+    }
+
+    public int draftedMessages() {
+        return draftedMessages;
     }
 
     public NodeContext node() {

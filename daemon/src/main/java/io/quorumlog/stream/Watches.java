@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.table.Draft;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteBuffer;
@@ -54,12 +55,14 @@ public final class Watches {
     }
 
     private final RowMap rows;
+    private final Draft draft;
     private final StreamRow stream;
     private final Map<ByteBuffer, Key> keys = new HashMap<>();
     private final Row row = new Row();
 
-    Watches(final RowMap rows, final StreamRow stream) {
+    Watches(final RowMap rows, final Draft draft, final StreamRow stream) {
         this.rows = rows;
+        this.draft = draft;
         this.stream = stream;
     }
 
@@ -72,14 +75,23 @@ public final class Watches {
     public void onChange() {
         final Key key = keys.isEmpty() ? null : keys.get(selectedKey());
         if (key != null) {
-            key.changes++;
+            count(key);
         }
     }
 
     void beforeDeleteAll() {
-        for (final Key key : keys.values()) {
-            key.changes += rows.find(new UnsafeBuffer(key.bytes), 0, key.bytes.capacity(), row) ? 1 : 0;
+        if (rows.count(StreamRow.TYPE) == 0) {
+            return;
         }
+        for (final Key key : keys.values()) {
+            if (rows.find(new UnsafeBuffer(key.bytes), 0, key.bytes.capacity(), row)) {
+                count(key);
+            }
+        }
+    }
+
+    private void count(final Key key) {
+        draft.unlessDiscarded(() -> key.changes++);
     }
 
     private ByteBuffer selectedKey() {

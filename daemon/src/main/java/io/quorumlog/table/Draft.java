@@ -34,6 +34,7 @@ public final class Draft {
     private final ReplicatedTable table;
     private final List<Entry> entries = new ArrayList<>();
     private final List<UnsafeBuffer> clearedPrefixes = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>();
     private final Row row = new Row();
 
     // The states of the changed rows, by key. A state is the key followed by the value, or NO_ROW.
@@ -76,6 +77,20 @@ public final class Draft {
 
     public boolean isOpen() {
         return isOpen;
+    }
+
+    /** Whether {@link #discard} can restore the table without loading it again. */
+    public boolean canUndo() {
+        return canUndo;
+    }
+
+    /** Runs a side effect of a change when the open draft is appended, or at once if none is open. */
+    public void unlessDiscarded(final Runnable action) {
+        if (isOpen) {
+            deferred.add(action);
+        } else {
+            action.run();
+        }
     }
 
     public boolean isEmpty() {
@@ -200,6 +215,7 @@ public final class Draft {
             after.forEach(this::proposeRow);
             proposer.endBatch();
         }
+        deferred.forEach(Runnable::run);
         forget();
     }
 
@@ -224,6 +240,7 @@ public final class Draft {
 
     private void forget() {
         entries.clear();
+        deferred.clear();
         before.clear();
         after.clear();
         clearedPrefixes.clear();

@@ -66,6 +66,21 @@ class GroupCommandsTest {
     }
 
     @Test
+    void subcommandsReplyAsFrameworksExpect() {
+        member.ask(adds("s", 1, 2));
+        assertEquals(
+                "+OK :1 :0", member.ask("XGROUP SETID s g 1", "XGROUP CREATECONSUMER s g a", "XGROUP CREATECONSUMER s g a"));
+        assertEquals(List.of(2), ids(member.ask(READ)));
+        assertEquals(":1 :1 :0", member.ask("XGROUP DELCONSUMER s g a", "XGROUP DESTROY s g", "XGROUP DESTROY s g"));
+        for (final String request : List.of("XGROUP SETID s g 0", "XGROUP DELCONSUMER s g a", "XINFO CONSUMERS s g")) {
+            assertEquals("-NOGROUP No such consumer group 'g' for key name 's'", member.ask(request));
+        }
+        for (final String request : List.of("XPENDING s g", "XCLAIM s g a 0 1", "XAUTOCLAIM s g a 0 0")) {
+            assertEquals("-NOGROUP No such key 's' or consumer group 'g'", member.ask(request));
+        }
+    }
+
+    @Test
     void transactionRunsGroupCommandsInOneBatchAndNeverBlocks() {
         final String reply = member.ask(
                 "MULTI",

@@ -122,6 +122,16 @@ class IdempotentIdsTest {
     }
 
     @Test
+    void repeatGetsItsIdAlthoughTheDiskIsFull() {
+        final String id = add("p 1");
+        member.disk.free = 100 << 20;
+        member.idle(5);
+        member.assertError("OOM a member's disk is nearly full", "XADD a IDMP p 2 * f v");
+        assertEquals(id, add("p 1"));
+        assertEquals("*1 " + id, exec(member.client, "XADD a IDMP p 1 * f v"));
+    }
+
+    @Test
     void repeatedTransactionIsRecognizedBeforeItsCondition() {
         final String[] commands = {"XADD a IFLAST 0 IDMP p 1 * f v", "XADD a IDMP p 2 * f v", "XADD a IDMP p 1 * f v"};
         final String ids = exec(member.client, commands);

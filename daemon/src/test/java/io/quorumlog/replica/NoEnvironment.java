@@ -12,8 +12,14 @@ import java.util.List;
  *
  * @param connected whether all members are connected
  */
-record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notices, TableLimits tableLimits)
+record NoEnvironment(
+        boolean connected, DiskSpace diskSpace, List<String> notices, TableLimits tableLimits, List<String> audits)
         implements ReplicaEnvironment {
+    NoEnvironment(
+            final boolean connected, final DiskSpace diskSpace, final List<String> notices, final TableLimits limits) {
+        this(connected, diskSpace, notices, limits, new ArrayList<>());
+    }
+
     NoEnvironment(final boolean connected, final DiskSpace diskSpace, final List<String> notices) {
         this(connected, diskSpace, notices, TableLimits.DEFAULT);
     }
@@ -50,6 +56,11 @@ record NoEnvironment(boolean connected, DiskSpace diskSpace, List<String> notice
     @Override
     public void onMessagesMissing() {
         notices.add("MISSING");
+    }
+
+    @Override
+    public void onAudit(final String command, final String user, final String address) {
+        audits.add(command);
     }
 
     @Override

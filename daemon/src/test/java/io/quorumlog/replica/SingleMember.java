@@ -29,6 +29,7 @@ final class SingleMember {
     final MemoryRecordStream stream;
     final FakeDisk disk = new FakeDisk();
     final List<String> notices = new ArrayList<>();
+    final List<String> audits = new ArrayList<>();
     ReplicaLog log;
     Replica replica;
     /** A connection that is opened at each start. */
@@ -96,7 +97,7 @@ final class SingleMember {
                 7,
                 "test",
                 "fsync");
-        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits);
+        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits, audits);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
         clients.clear();
         idle(1);

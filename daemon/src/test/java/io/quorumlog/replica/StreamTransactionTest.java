@@ -151,9 +151,10 @@ class StreamTransactionTest {
         member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a draft keeps.
         assertAborted("128 KiB", each(600, i -> i == 1 ? "FLUSHALL" : "XADD " + "n".repeat(200) + i + " * f v"));
         assertAborted("400 KiB", "XDEL a" + ids);
-        assertAborted("256 SCANs", each(258, i -> i == 1 ? "DEL a" : "SCAN 0"));
+        member.ask("XADD " + "n".repeat(256) + " 1 f v");
+        assertAborted("1000000 steps", each(258, i -> i == 1 ? "DEL a" : "SCAN 0 MATCH " + "?".repeat(500)));
         assertAborted("2048 KiB", each(10, i -> "XREAD STREAMS" + " a".repeat(500) + " 0".repeat(500)));
-        assertEquals(6100, member.replica.sessions().appendsTotal());
+        assertEquals(6101, member.replica.sessions().appendsTotal());
     }
 
     @Test
@@ -265,5 +266,51 @@ class StreamTransactionTest {
         member.assertError("OOM", watchAll);
         others.get(0).session.close();
         assertEquals("+OK", member.ask(watchAll));
+    }
+
+    @Test
+    void transactionThatCannotBeUndoneIsNotRetried() {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
+        member.ask(each(2000, i -> "XADD a " + i + " f v"));
+        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a draft keeps.
+        assertAborted("separate transactions", "DEL b", "XDEL a" + String.join("", each(500, i -> " " + 2 * i + "-1")));
+        assertEquals(1100, member.number("XLEN b"));
+    }
+
+    @Test
+    void transactionThatIsRetriedDoesNotFailItsOwnWatch() {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
+        member.ask(each(2000, i -> "XADD a " + i + " f v"));
+        member.ask("XADD b 1 f v", "WATCH b");
+        assertEquals("*2 :1 :0", exec("DEL b", "XDEL a" + String.join("", each(500, i -> " " + 2 * i + "-1"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL a", "FLUSHALL", "EXPIRE a 100", "XSETID a 5", "XCFGSET a IDMP-MAXSIZE 5"})
+    void abortedTransactionFailsNoWatch(final String change) {
+        member.ask("XADD a 1 f v", "WATCH a");
+        assertTrue(exec(member.connect(), tooManyRows(change)).startsWith("-EXECABORT "));
+        assertEquals("*1 :1", exec("XLEN a"));
+    }
+
+    @Test
+    void onlyATransactionThatIsAppendedIsAudited() {
+        member.ask("XADD a 1 f v");
+        assertAborted("128 KiB", tooManyRows("FLUSHALL"));
+        assertEquals(List.of(), member.audits);
+        exec("FLUSHALL");
+        assertEquals(List.of("FLUSHALL"), member.audits);
+    }
+
+    @Test
+    void onlyCommittedMessagesAreCounted() {
+        exec("XADD a 1 f v", "APPEND x", "XADD a 2 f v");
+        assertAborted("128 KiB", tooManyRows("PING"));
+        assertEquals(2, member.replica.sessions().messagesTotal());
+        assertEquals(3, member.replica.sessions().appendsTotal());
+    }
+
+    private static String[] tooManyRows(final String first) {
+        return each(600, i -> i == 1 ? first : "XADD " + "n".repeat(200) + i + " * f v");
     }
 }

@@ -167,6 +167,10 @@ public final class AddCommand {
         if (token != null && streams.idmp().find(token, id)) {
             return DuplicateReply.queue(id, context);
         }
+        final Outcome noSpace = StreamChecks.diskSpace(context);
+        if (noSpace != null) {
+            return noSpace;
+        }
         final String refusal = refusal(streams, exists);
         if (refusal != null) {
             return WriteReply.refuse(refusal, context);

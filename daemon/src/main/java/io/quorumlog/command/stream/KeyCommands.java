@@ -123,7 +123,8 @@ public final class KeyCommands {
         if (!writer.deleteAll()) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
-        context.audit(request.command().name());
+        final String name = request.command().name();
+        context.log().proposer().draft().unlessDiscarded(() -> context.audit(name));
         return WriteReply.OK.queue(writer.endBatch(), 0, 0, context);
     }
 }

@@ -45,13 +45,15 @@ final class StreamChecks {
         return refusal != null ? refusal : ration(context);
     }
 
-    /** Like {@link #write}, and keeps the last of the disk space for the commands that remove messages. */
+    /** Like {@link #write}, and waits a while for disk space. */
     static @Nullable Outcome add(final Request request, final CommandContext context) {
         final Outcome refusal = write(request, context);
-        if (refusal != null || context.log().diskFullForNs() < 0) {
-            return refusal;
-        }
-        return awaitsDisk(context) ? context.retryIn(POLL_NS) : context.fail(DISK_FULL);
+        return refusal == null && awaitsDisk(context) ? context.retryIn(POLL_NS) : refusal;
+    }
+
+    /** Keeps the last of the disk space for the commands that remove messages. */
+    static @Nullable Outcome diskSpace(final CommandContext context) {
+        return context.log().diskFullForNs() < 0 ? null : context.fail(DISK_FULL);
     }
 
     /** Whether a disk is full, but not for long enough to refuse messages. */

@@ -52,7 +52,7 @@ public final class TransactionConditions {
 
     /**
      * Returns null unless a queued command would wait for disk space. Waiting within a draft would discard it at every poll,
-     * which fails a WATCH of a stream that it deletes, and may reload the table.
+     * which may reload the table.
      */
     public static @Nullable Outcome diskWait(final Request request, final CommandContext context) {
         return request.command() == Command.XADD && StreamChecks.awaitsDisk(context)

@@ -65,7 +65,7 @@ enum WriteReply implements Completion {
         switch (this) {
             case ID -> {
                 IdText.write(context.output(), slot.firstDetail(), slot.secondDetail());
-                context.node().traffic().countMessage();
+                context.countMessage();
             }
             case INTEGER, INTEGER_OF_PARTS -> context.replies().integer(slot.firstDetail());
             case OK -> context.replies().ok();

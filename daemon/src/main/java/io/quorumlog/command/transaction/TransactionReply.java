@@ -30,6 +30,7 @@ final class TransactionReply implements Completion {
 
     private final CommandContext context;
     private final int appends;
+    private final int messages;
     private final long writer;
     private final long firstSeq;
     private final @Nullable PlannedReply longReply;
@@ -39,10 +40,10 @@ final class TransactionReply implements Completion {
     /** The end of the log that a transaction without changes has seen; 0 for one with changes. */
     private long readIndex;
 
-    /** @param appends the number of entries and messages that it acknowledges */
-    TransactionReply(final HeldReplies replies, final int commands, final int appends, final CommandContext context) {
+    TransactionReply(final HeldReplies replies, final int commands, final int messages, final CommandContext context) {
         this.context = context;
-        this.appends = appends;
+        this.messages = messages;
+        appends = context.transaction().appends();
         writer = context.transaction().writer();
         firstSeq = context.transaction().firstSeq();
         final boolean isShort = !replies.hasMessages()
@@ -69,7 +70,7 @@ final class TransactionReply implements Completion {
     public boolean complete(final PendingReplies slot, final CommandContext unused) {
         final PendingReplies.Fate fate = readIndex == 0 ? slot.fate(context) : fateOfRead(slot);
         switch (fate) {
-            case COMMITTED -> context.node().traffic().countAppends(appends);
+            case COMMITTED -> count();
             case REPLACED -> context.replies().notLeader(context.log());
             case TRIMMED, UNCERTAIN -> context.replies().error(UNCERTAIN);
             case OPEN -> {
@@ -88,6 +89,13 @@ final class TransactionReply implements Completion {
             context.replies().bytes(new UnsafeBuffer(text), 0, text.length);
         }
         return true;
+    }
+
+    private void count() {
+        context.node().traffic().countAppends(appends);
+        for (int i = 0; i < messages; i++) {
+            context.countMessage();
+        }
     }
 
     private PendingReplies.Fate fateOfRead(final PendingReplies slot) {

@@ -13,7 +13,6 @@ import io.quorumlog.command.stream.HeldReplies;
 import io.quorumlog.command.stream.TransactionConditions;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.StreamReader;
 import io.quorumlog.stream.Work;
 import io.quorumlog.table.Draft;
@@ -92,24 +91,18 @@ final class TransactionRun {
     }
 
     private Outcome runOnDraft() {
-        final Traffic traffic = context.node().traffic();
-        final long appendsBefore = traffic.appends();
         final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
         final CommandContext inner = context.forDraft(replies);
         reader.allow(extraReads);
         final Outcome failure = runAll(inner);
         reader.allow(-extraReads);
         inner.close();
-        // The handlers have counted their messages as acknowledged, which they are not yet.
-        final int messages = (int) (traffic.appends() - appendsBefore);
-        traffic.countAppends(-messages);
 
         if (failure != null) {
             draft.discard();
             return failure;
         }
-        final TransactionReply reply =
-                new TransactionReply(replies, requests.size(), messages + transaction.appends(), context);
+        final TransactionReply reply = new TransactionReply(replies, requests.size(), inner.draftedMessages(), context);
         if (!reply.takeMemory()) {
             draft.discard();
             return abort("too many long replies are in progress; try again");
@@ -151,13 +144,13 @@ final class TransactionRun {
             }
             if (!reader.maySeek()) {
                 return transaction.countAttempt() < MAX_ATTEMPTS
-                        ? context.retryIn(1)
+                        ? retry(context.retryIn(1))
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
                                 + " index nodes from the disk; nothing was executed");
             }
         } while (pauseNs(outcome, inner) == 1);
         if (outcome == Outcome.AFTER_PAUSE || outcome == Outcome.AFTER_APPENDS_RESUME) {
-            return outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome;
+            return retry(outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome);
         }
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
         final String limitError = replies.limitError(bytesBefore);
@@ -167,6 +160,14 @@ final class TransactionRun {
         return outcome == Outcome.TAKEN && inner.pending().isEmpty() && inner.active() == null
                 ? null
                 : abort("'" + command.lowerCaseName() + "' would have to wait; nothing was executed");
+    }
+
+    /** Discarding a draft that can't be undone loads the table again, which stops all stream commands. Once is enough. */
+    private Outcome retry(final Outcome wait) {
+        return draft.canUndo()
+                ? wait
+                : abort("a transaction that deletes this many rows cannot wait for the disk; nothing was executed,"
+                        + " so send the deletion and the other commands in separate transactions");
     }
 
     /** A pause of 1 only divides work among iterations. A longer one waits for something else. */
