@@ -21,7 +21,7 @@ public final class StreamReader {
     private static final int NEAR_ENTRIES = 64;
 
     /** Enough for a thousand consecutive messages. */
-    private static final int READS_PER_CHANGE = 128;
+    private static final int NODES_PER_CHANGE = 128;
 
     private final ReplicaLog log;
     private final Proposer proposer;
@@ -32,7 +32,8 @@ public final class StreamReader {
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
     private final Pointers drafted = new Pointers();
     private long seeks;
-    private long seeksBeforeChange;
+    private long changes;
+    private long nodesOfChange;
     private long nodeVisits;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
@@ -40,6 +41,9 @@ public final class StreamReader {
         final Pointers pointers = new Pointers();
         long index;
         long term;
+        // The node that this one has evicted, and during which change.
+        long evictedIndex;
+        long change;
     }
 
     StreamReader(final ReplicaLog log, final Proposer proposer, final int seeksPerIteration) {
@@ -64,12 +68,13 @@ public final class StreamReader {
 
     /** Starts a change that cannot pause, but may end early. */
     public void beginChange() {
-        seeksBeforeChange = seeks;
+        changes++;
+        nodesOfChange = 0;
     }
 
     /** Whether that change should take on a further message. Only its own reads count, so other clients can't shorten it. */
     public boolean mayExtendChange() {
-        return seeks - seeksBeforeChange < READS_PER_CHANGE;
+        return nodesOfChange < NODES_PER_CHANGE;
     }
 
     long nodeVisits() {
@@ -105,6 +110,10 @@ public final class StreamReader {
             final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
             input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
             cached.pointers.clear().addEncoded(input);
+            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a change.
+            nodesOfChange += cached.change == changes && cached.evictedIndex == index ? 0 : 1;
+            cached.evictedIndex = cached.index;
+            cached.change = changes;
             cached.index = index;
             cached.term = term;
         }

@@ -40,7 +40,7 @@ public final class Streams {
         work = new Work(rows, reader);
         index = new StreamIndex(table, proposer, reader);
         groups = new Groups(log, rows, proposer, stream);
-        watches = new Watches(rows, proposer.draft(), stream);
+        watches = new Watches(rows, proposer, stream);
         idmp = new IdmpRows(rows, proposer, stream);
         writer = new StreamWriter(
                 log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);

@@ -1,6 +1,6 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.table.Draft;
+import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import java.nio.ByteBuffer;
@@ -55,14 +55,14 @@ public final class Watches {
     }
 
     private final RowMap rows;
-    private final Draft draft;
+    private final Proposer proposer;
     private final StreamRow stream;
     private final Map<ByteBuffer, Key> keys = new HashMap<>();
     private final Row row = new Row();
 
-    Watches(final RowMap rows, final Draft draft, final StreamRow stream) {
+    Watches(final RowMap rows, final Proposer proposer, final StreamRow stream) {
         this.rows = rows;
-        this.draft = draft;
+        this.proposer = proposer;
         this.stream = stream;
     }
 
@@ -91,7 +91,7 @@ public final class Watches {
     }
 
     private void count(final Key key) {
-        draft.unlessDiscarded(() -> key.changes++);
+        proposer.draft().unlessDiscarded(() -> key.changes++);
     }
 
     private ByteBuffer selectedKey() {
