@@ -20,6 +20,9 @@ public final class StreamReader {
     /** A message that is at most this many entries from the previous one is cheap to find. */
     private static final int NEAR_ENTRIES = 64;
 
+    /** Enough for a thousand consecutive messages. */
+    private static final int NODES_PER_CHANGE = 128;
+
     private final ReplicaLog log;
     private final Proposer proposer;
     private final int seeksPerIteration;
@@ -29,12 +32,18 @@ public final class StreamReader {
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
     private final Pointers drafted = new Pointers();
     private long seeks;
+    private long changes;
+    private long nodesOfChange;
+    private long nodeVisits;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
     private static final class CachedNode {
         final Pointers pointers = new Pointers();
         long index;
         long term;
+        // The node that this one has evicted, and during which change.
+        long evictedIndex;
+        long change;
     }
 
     StreamReader(final ReplicaLog log, final Proposer proposer, final int seeksPerIteration) {
@@ -57,6 +66,21 @@ public final class StreamReader {
         return seeks < seeksPerIteration;
     }
 
+    /** Starts a change that cannot pause, but may end early. */
+    public void beginChange() {
+        changes++;
+        nodesOfChange = 0;
+    }
+
+    /** Whether that change should take on a further message. Only its own reads count, so other clients can't shorten it. */
+    public boolean mayExtendChange() {
+        return nodesOfChange < NODES_PER_CHANGE;
+    }
+
+    long nodeVisits() {
+        return nodeVisits;
+    }
+
     /**
      * The message at a log index, valid until the log is used again.
      *
@@ -69,6 +93,7 @@ public final class StreamReader {
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     Pointers node(final long index) {
+        nodeVisits++;
         if (index > log.lastIndex() && proposer.draft().isOpen()) {
             final DirectBuffer payload = proposer.draft().payload(index);
             return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
@@ -85,6 +110,10 @@ public final class StreamReader {
             final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
             input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
             cached.pointers.clear().addEncoded(input);
+            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a change.
+            nodesOfChange += cached.change == changes && cached.evictedIndex == index ? 0 : 1;
+            cached.evictedIndex = cached.index;
+            cached.change = changes;
             cached.index = index;
             cached.term = term;
         }

@@ -34,6 +34,7 @@ public final class Draft {
     private final ReplicatedTable table;
     private final List<Entry> entries = new ArrayList<>();
     private final List<UnsafeBuffer> clearedPrefixes = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>();
     private final Row row = new Row();
 
     // The states of the changed rows, by key. A state is the key followed by the value, or NO_ROW.
@@ -78,6 +79,20 @@ public final class Draft {
         return isOpen;
     }
 
+    /** Whether {@link #discard} can restore the table without loading it again. */
+    public boolean canUndo() {
+        return canUndo;
+    }
+
+    /** Runs a side effect of a change when the open draft is appended, or at once if none is open. */
+    public void unlessDiscarded(final Runnable action) {
+        if (isOpen) {
+            deferred.add(action);
+        } else {
+            action.run();
+        }
+    }
+
     public boolean isEmpty() {
         return clientEntries == 0 && after.isEmpty() && clearedPrefixes.isEmpty();
     }
@@ -103,7 +118,9 @@ public final class Draft {
     }
 
     long append(final byte kind, final DirectBuffer payload, final int length) {
-        entries.add(new Entry(kind, copy(payload, 0, length)));
+        // A larger message can only be appended as the draft's only one, so nothing overwrites it before that.
+        final boolean isAlone = length > MAX_BATCH_BYTES;
+        entries.add(new Entry(kind, isAlone ? new UnsafeBuffer(payload, 0, length) : copy(payload, 0, length)));
         payloadBytes += length;
         return nextIndex() - 1;
     }
@@ -198,6 +215,7 @@ public final class Draft {
             after.forEach(this::proposeRow);
             proposer.endBatch();
         }
+        deferred.forEach(Runnable::run);
         forget();
     }
 
@@ -222,6 +240,7 @@ public final class Draft {
 
     private void forget() {
         entries.clear();
+        deferred.clear();
         before.clear();
         after.clear();
         clearedPrefixes.clear();

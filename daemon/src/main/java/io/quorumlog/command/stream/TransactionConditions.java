@@ -47,12 +47,12 @@ public final class TransactionConditions {
 
     /** Returns null if this node can decide stream commands now. */
     public static @Nullable Outcome readiness(final Request exec, final CommandContext context) {
-        return StreamChecks.write(exec, context);
+        return StreamChecks.search(exec, context);
     }
 
     /**
      * Returns null unless a queued command would wait for disk space. Waiting within a draft would discard it at every poll,
-     * which fails a WATCH of a stream that it deletes, and may reload the table.
+     * which may reload the table.
      */
     public static @Nullable Outcome diskWait(final Request request, final CommandContext context) {
         return request.command() == Command.XADD && StreamChecks.awaitsDisk(context)

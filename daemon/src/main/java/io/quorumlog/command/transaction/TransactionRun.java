@@ -13,11 +13,10 @@ import io.quorumlog.command.stream.HeldReplies;
 import io.quorumlog.command.stream.TransactionConditions;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.status.Traffic;
 import io.quorumlog.stream.StreamReader;
+import io.quorumlog.stream.Work;
 import io.quorumlog.table.Draft;
 import java.util.List;
-import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionRun {
     private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
-
-    /** They may search many rows without a reply or an effect that another limit would count. */
-    private static final Set<Command> SLOW = Set.of(Command.SCAN, Command.XPENDING, Command.XAUTOCLAIM);
-
-    /** Of those, and of the further parts of commands that take several iterations outside of a transaction. */
-    private static final int MAX_SLOW_STEPS = 256;
 
     /** Each attempt may read this many more nodes than the one before it, whose nodes are in a cache by then. */
     private static final int READS_PER_ATTEMPT = 256;
@@ -48,7 +41,9 @@ final class TransactionRun {
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final HeldReplies replies = new HeldReplies();
-    private int slowSteps;
+    private final long lastStep;
+    /** Whether a command has run in several parts. */
+    private boolean hasParts;
 
     TransactionRun(final CommandContext context, final TransactionCommands.Handlers handlers) {
         this.context = context;
@@ -57,6 +52,7 @@ final class TransactionRun {
         transaction = context.transaction();
         draft = log.proposer().draft();
         reader = log.streams().reader();
+        lastStep = log.streams().work().steps() + Work.MAX_STEPS;
         requests = transaction.requests();
         parser.holdLarge(true);
     }
@@ -95,24 +91,18 @@ final class TransactionRun {
     }
 
     private Outcome runOnDraft() {
-        final Traffic traffic = context.node().traffic();
-        final long appendsBefore = traffic.appends();
         final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
         final CommandContext inner = context.forDraft(replies);
         reader.allow(extraReads);
         final Outcome failure = runAll(inner);
         reader.allow(-extraReads);
         inner.close();
-        // The handlers have counted their messages as acknowledged, which they are not yet.
-        final int messages = (int) (traffic.appends() - appendsBefore);
-        traffic.countAppends(-messages);
 
         if (failure != null) {
             draft.discard();
             return failure;
         }
-        final TransactionReply reply =
-                new TransactionReply(replies, requests.size(), messages + transaction.appends(), context);
+        final TransactionReply reply = new TransactionReply(replies, requests.size(), inner.draftedMessages(), context);
         if (!reply.takeMemory()) {
             draft.discard();
             return abort("too many long replies are in progress; try again");
@@ -147,20 +137,20 @@ final class TransactionRun {
             outcome = handlers.run(command, request, inner);
             inner.onAttempt(outcome == Outcome.TAKEN);
             inner.pending().answer(inner);
-            slowSteps += outcome != Outcome.TAKEN || SLOW.contains(command) ? 1 : 0;
+            hasParts |= outcome != Outcome.TAKEN;
             final String limit = brokenLimit();
             if (limit != null) {
                 return abort(limit);
             }
             if (!reader.maySeek()) {
                 return transaction.countAttempt() < MAX_ATTEMPTS
-                        ? context.retryIn(1)
+                        ? retry(context.retryIn(1))
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
                                 + " index nodes from the disk; nothing was executed");
             }
         } while (pauseNs(outcome, inner) == 1);
         if (outcome == Outcome.AFTER_PAUSE || outcome == Outcome.AFTER_APPENDS_RESUME) {
-            return outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome;
+            return retry(outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome);
         }
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
         final String limitError = replies.limitError(bytesBefore);
@@ -172,6 +162,14 @@ final class TransactionRun {
                 : abort("'" + command.lowerCaseName() + "' would have to wait; nothing was executed");
     }
 
+    /** Discarding a draft that can't be undone loads the table again, which stops all stream commands. Once is enough. */
+    private Outcome retry(final Outcome wait) {
+        return draft.canUndo()
+                ? wait
+                : abort("a transaction that deletes this many rows cannot wait for the disk; nothing was executed,"
+                        + " so send the deletion and the other commands in separate transactions");
+    }
+
     /** A pause of 1 only divides work among iterations. A longer one waits for something else. */
     private long pauseNs(final Outcome outcome, final CommandContext inner) {
         return outcome == Outcome.AFTER_PAUSE ? outcome.deadlineNs(inner) - log.nowNs() : 0;
@@ -181,16 +179,16 @@ final class TransactionRun {
         if (draft.effectBytes() > Draft.MAX_EFFECT_BYTES) {
             return limit("the rows that a transaction changes are", Draft.MAX_EFFECT_BYTES);
         }
-        // A single step fits a batch, even if its message is larger than a batch of several.
-        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || slowSteps > 0)) {
+        // A single part fits a batch, even if its message is larger than a batch of several.
+        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
             return limit("the log entries of a transaction are", Draft.MAX_BATCH_BYTES);
         }
         if (replies.bytes() > MAX_REPLY_BYTES) {
             return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
         }
-        return slowSteps > MAX_SLOW_STEPS
-                ? "a transaction is limited to " + MAX_SLOW_STEPS
-                        + " SCANs, XPENDINGs, XAUTOCLAIMs and further parts of long commands; nothing was executed"
+        return log.streams().work().steps() > lastStep
+                ? "a transaction is limited to " + Work.MAX_STEPS
+                        + " steps of work; nothing was executed, so split it or search less"
                 : null;
     }
 
