@@ -1,6 +1,6 @@
 package io.quorumlog.languages;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
@@ -145,7 +145,7 @@ final class OrderServiceIT {
 
     private void assertLedger(final String database, final int orders, final IntFunction<String> row) {
         try (RunningProgram reader = python("-c", PRINT_LEDGER, database)) {
-            assertEquals(
+            assertIterableEquals(
                     IntStream.rangeClosed(1, orders).mapToObj(row).sorted().toList(),
                     reader.awaitEnd().stream().sorted().toList());
         }
