@@ -2,8 +2,10 @@ package io.quorumlog.metrics;
 
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -19,6 +21,9 @@ public final class MetricsText {
     private static final String COUNTER = "counter";
     private static final double MS_PER_SECOND = 1e3;
     private static final double NS_PER_SECOND = 1e9;
+
+    /** For the labels of all listed groups, because a METRICS reply is queued whole. Any three groups fit. */
+    private static final int GROUP_LABEL_BYTES = 8 * 1024;
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
     private String name; // of the metric whose samples are being written
@@ -74,6 +79,9 @@ public final class MetricsText {
         log(status);
         retention(replica, status);
         streams(replica, status.table());
+        if (replica.groups() != null) {
+            groups(replica.groups());
+        }
         traffic(replica, status);
         single("client_connections", GAUGE, "Open client connections.", status.clientConnections());
         single(
@@ -163,6 +171,39 @@ public final class MetricsText {
         }
         single("table_limit_bytes", GAUGE, "This node's table-bytes setting.", table.limitBytes());
         single("stream_messages_added_total", COUNTER, "Acknowledged XADD requests.", replica.messagesTotal());
+    }
+
+    private void groups(final GroupLags all) {
+        single("groups", GAUGE, "On the leader: consumer groups that exist.", all.groups());
+        single("groups_lag_messages", GAUGE, "On the leader: the lag of all groups together.", all.lag());
+        single("groups_pending_messages", GAUGE, "On the leader: pending messages of all groups.", all.pending());
+        final List<GroupLags.Group> groups = all.largest();
+        final List<String> labels = labelsThatFit(groups);
+        if (labels.isEmpty()) {
+            return;
+        }
+        metric("group_lag_messages", GAUGE, "On the leader: messages that the group has yet to receive.");
+        for (int i = 0; i < labels.size(); i++) {
+            sample(labels.get(i), groups.get(i).lag());
+        }
+        metric("group_pending_messages", GAUGE, "On the leader: messages that the group has yet to acknowledge.");
+        for (int i = 0; i < labels.size(); i++) {
+            sample(labels.get(i), groups.get(i).pending());
+        }
+    }
+
+    private static List<String> labelsThatFit(final List<GroupLags.Group> groups) {
+        final List<String> labels = new ArrayList<>();
+        int bytes = 0;
+        for (final GroupLags.Group group : groups) {
+            final String both = "stream=\"" + escaped(group.stream()) + "\",group=\"" + escaped(group.name()) + "\"";
+            bytes += both.getBytes(StandardCharsets.UTF_8).length;
+            if (bytes > GROUP_LABEL_BYTES) {
+                break;
+            }
+            labels.add(both);
+        }
+        return labels;
     }
 
     private void traffic(final ReplicaFigures replica, final NodeStatus status) {
@@ -285,6 +326,10 @@ public final class MetricsText {
     private void sample(final double value) {
         text.append(name).append(' ');
         value(value);
+    }
+
+    private void sample(final String labels, final long value) {
+        text.append(name).append('{').append(labels).append("} ").append(value).append('\n');
     }
 
     private void labelled(final String label, final Object labelValue, final long value) {

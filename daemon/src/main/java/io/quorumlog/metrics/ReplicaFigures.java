@@ -1,5 +1,6 @@
 package io.quorumlog.metrics;
 
+import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
 
 /**
@@ -13,6 +14,7 @@ import io.quorumlog.status.NodeStatus;
  * @param errors replies with an error, by the place of their code in {@code ErrorCounts.CODES}
  * @param messagesTotal acknowledged messages of streams
  * @param blockedClients clients that wait in a read with BLOCK
+ * @param groups null unless this member leads and has measured them
  * @param commits how long this member's entries took to be committed while it led
  * @param acknowledgements the same until they were durable on each member, in the order of {@link NodeStatus#members}
  */
@@ -25,5 +27,6 @@ public record ReplicaFigures(
         long[] errors,
         long messagesTotal,
         long blockedClients,
+        GroupLags groups,
         Histogram.Copy commits,
         Histogram.Copy[] acknowledgements) {}

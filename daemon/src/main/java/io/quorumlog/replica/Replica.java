@@ -30,6 +30,7 @@ import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Cleaner;
 import io.quorumlog.stream.Groups;
 import io.quorumlog.stream.IdmpSweeper;
+import io.quorumlog.stream.LagSurvey;
 import io.quorumlog.stream.StreamJanitor;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Checkpointer;
@@ -80,6 +81,7 @@ public final class Replica implements ReplicaPort {
     private final StreamJanitor janitor;
     private final Cleaner cleaner;
     private final IdmpSweeper idmpSweeper;
+    private final LagSurvey lagSurvey;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -190,7 +192,8 @@ public final class Replica implements ReplicaPort {
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
-        measures = new ReplicaMetrics(config, raft);
+        lagSurvey = new LagSurvey(raft, log, table.rows(), streams);
+        measures = new ReplicaMetrics(config, raft, lagSurvey);
         followMembership();
     }
 
@@ -368,6 +371,7 @@ public final class Replica implements ReplicaPort {
         janitor.onIteration(nowNs);
         cleaner.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
+        lagSurvey.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs)) {
             trimmedFiles.onIteration(raft, sessions, nowNs);
             warnings.onIteration(nowNs);

@@ -7,18 +7,21 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.LagSurvey;
 
 /** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */
 final class ReplicaMetrics {
     private final Raft raft;
     private final int memberId;
     private final CommitTimes times;
+    private final LagSurvey lags;
     private Membership members;
     private int lastLeaderId = Raft.NONE;
     private long leaderChangesTotal;
 
-    ReplicaMetrics(final ReplicaConfig config, final Raft raft) {
+    ReplicaMetrics(final ReplicaConfig config, final Raft raft, final LagSurvey lags) {
         this.raft = raft;
+        this.lags = lags;
         memberId = config.memberId();
         members = config.membership();
         times = new CommitTimes(members.size());
@@ -59,6 +62,7 @@ final class ReplicaMetrics {
                 sessions.errorsTotal(),
                 sessions.messagesTotal(),
                 sessions.blockedCount(),
+                lags.result(),
                 times.commits(),
                 times.acknowledgements());
     }

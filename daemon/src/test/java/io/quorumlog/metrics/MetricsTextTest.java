@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -107,6 +109,42 @@ class MetricsTextTest {
     }
 
     @Test
+    void groupsHaveTotalsAndSeriesOfTheirOwn() {
+        final GroupLags groups = new GroupLags(70, 900, 80, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8)));
+        final Map<String, String> samples = samples(text("leader", 3, 0, groups));
+
+        assertEquals("70", samples.get("quorumlog_groups"));
+        assertEquals("900", samples.get("quorumlog_groups_lag_messages"));
+        assertEquals("80", samples.get("quorumlog_groups_pending_messages"));
+        final String labels = "{stream=\"a\\\"} 1\",group=\"\\\\xff\"}";
+        assertEquals("9", samples.get("quorumlog_group_lag_messages" + labels));
+        assertEquals("8", samples.get("quorumlog_group_pending_messages" + labels));
+        assertEquals("0", samples(text("leader", 3)).get("quorumlog_groups"));
+        assertFalse(text("leader", 3).contains("quorumlog_group_"));
+        assertFalse(text("follower", 3).contains("quorumlog_group"));
+    }
+
+    @Test
+    void longNamesLeaveRoomForFewerGroups() {
+        assertEquals(GroupLags.MAX_LISTED, listedGroups(70, 'x'));
+        assertEquals(3, listedGroups(256, 0xff));
+    }
+
+    private static long listedGroups(final int nameLength, final int filler) {
+        final byte[] name = new byte[nameLength];
+        Arrays.fill(name, (byte) filler);
+        final List<GroupLags.Group> groups = IntStream.range(0, GroupLags.MAX_LISTED)
+                .mapToObj(i -> new GroupLags.Group(
+                        GroupLags.text(name, nameLength), GroupLags.text(name, nameLength) + i, Long.MAX_VALUE, 1))
+                .toList();
+        final String text = text("leader", MembersEntry.MAX_MEMBERS, 0, new GroupLags(99, 1, 1, groups));
+        assertTrue(text.length() < 2 * ReplyOutput.MAX_CLAIM_BYTES, text.length() + " bytes");
+        return samples(text).keySet().stream()
+                .filter(sample -> sample.startsWith("quorumlog_group_lag_messages"))
+                .count();
+    }
+
+    @Test
     void learnersAreNotCountedAsVoters() {
         final Map<String, String> leader = samples(text("leader", 3, 2));
 
@@ -125,6 +163,10 @@ class MetricsTextTest {
     }
 
     private static String text(final String role, final int members, final int learner) {
+        return text(role, members, learner, role.equals("leader") ? GroupLags.NONE : null);
+    }
+
+    private static String text(final String role, final int members, final int learner, final GroupLags groups) {
         final List<NodeStatus.Member> all = IntStream.rangeClosed(1, members)
                 .mapToObj(id -> new NodeStatus.Member(
                         id,
@@ -183,6 +225,7 @@ class MetricsTextTest {
                 errors,
                 15,
                 16,
+                groups,
                 times(4),
                 acknowledgements);
         return new String(

@@ -434,7 +434,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
 
     @Override
     public ReplicaFigures figures() {
-        return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], 0, 0, null, null);
+        return new ReplicaFigures(null, blank, true, new long[0], 0, new long[0], 0, 0, null, null, null);
     }
 
     @Override

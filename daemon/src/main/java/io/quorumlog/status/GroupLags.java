@@ -1,0 +1,49 @@
+package io.quorumlog.status;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * How far consumer groups are behind. A group's <em>backlog</em> is its lag plus its pending messages.
+ *
+ * @param groups the number of groups
+ * @param lag of all groups together
+ * @param pending of all groups together
+ * @param largest at most {@link #MAX_LISTED} groups with the largest backlog, in descending order
+ */
+public record GroupLags(int groups, long lag, long pending, List<Group> largest) {
+    public static final int MAX_LISTED = 50;
+    public static final GroupLags NONE = new GroupLags(0, 0, 0, List.of());
+
+    /** The names are those of {@link #text}. */
+    public record Group(String stream, String name, long lag, long pending) {}
+
+    /**
+     * A name as printable text. A name that is not, or that has a backslash, gets {@code \xNN} for each byte outside
+     * printable ASCII and for each backslash. Different names never give the same text.
+     */
+    public static String text(final byte[] name, final int length) {
+        final String decoded = new String(name, 0, length, StandardCharsets.UTF_8);
+        if (decoded.codePoints().allMatch(GroupLags::isPlain)) {
+            return decoded;
+        }
+        final StringBuilder text = new StringBuilder();
+        for (int i = 0; i < length; i++) {
+            final int unit = Byte.toUnsignedInt(name[i]);
+            if (unit < 0x80 && isPlain(unit)) {
+                text.append((char) unit);
+            } else {
+                text.append("\\x").append(Character.forDigit(unit >> 4, 16)).append(Character.forDigit(unit & 15, 16));
+            }
+        }
+        return text.toString();
+    }
+
+    /** Decoding turns invalid UTF-8 into U+FFFD. */
+    private static boolean isPlain(final int character) {
+        return switch (Character.getType(character)) {
+            case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> false;
+            default -> character != '\\' && character != 0xFFFD;
+        };
+    }
+}
