@@ -498,3 +498,80 @@ tests:
               summary: Streams use 80% of table-bytes on node1:7500
       - eval_time: 21m
         alertname: QuorumlogTableNearlyFull
+
+  - name: One group lags through a failover and catches up, one never acknowledges, and one has a short burst
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="orders", group="slow"}
+        values: "20000x5 stale"
+      - series: quorumlog_group_pending_messages{job="quorumlog", instance="node1:7500", stream="orders", group="slow"}
+        values: "0x5 stale"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="slow"}
+        values: "_x7 20000x5 0x9"
+      - series: quorumlog_group_pending_messages{job="quorumlog", instance="node2:7500", stream="orders", group="slow"}
+        values: "_x7 0x15"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="careless"}
+        values: "0x22"
+      - series: quorumlog_group_pending_messages{job="quorumlog", instance="node2:7500", stream="orders", group="careless"}
+        values: "11000x22"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="burst"}
+        values: "50000x7 0x14"
+      - series: quorumlog_group_pending_messages{job="quorumlog", instance="node2:7500", stream="orders", group="burst"}
+        values: "0x22"
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: QuorumlogGroupBehind
+      - eval_time: 11m
+        alertname: QuorumlogGroupBehind
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+              stream: orders
+              group: slow
+            exp_annotations:
+              summary: Group slow of stream orders has a backlog of 20k messages
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+              stream: orders
+              group: careless
+            exp_annotations:
+              summary: Group careless of stream orders has a backlog of 11k messages
+      - eval_time: 14m
+        alertname: QuorumlogGroupBehind
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+              stream: orders
+              group: careless
+            exp_annotations:
+              summary: Group careless of stream orders has a backlog of 11k messages
+
+  - name: One group stops reading through a failover and resumes, one works off its lag, and one is idle
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="orders", group="stopped"}
+        values: "3x5 stale"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="stopped"}
+        values: "_x7 4x10 2x5"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="working"}
+        values: "900-10x23"
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node2:7500", stream="orders", group="idle"}
+        values: "0x23"
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: QuorumlogGroupStuck
+      - eval_time: 16m
+        alertname: QuorumlogGroupStuck
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+              stream: orders
+              group: stopped
+            exp_annotations:
+              summary: The lag of group stopped of stream orders is 4 and does not fall
+      - eval_time: 19m
+        alertname: QuorumlogGroupStuck

@@ -142,6 +142,29 @@ groups:
         annotations:
           summary: "Streams use {{ $value | humanizePercentage }} of table-bytes on {{ $labels.instance }}"
 
+      - alert: QuorumlogGroupBehind
+        # Only the leader reports groups. Looking back bridges the gap at a failover, which would restart the delay.
+        expr: |
+          max by (job, stream, group) (
+            last_over_time(quorumlog_group_lag_messages[2m]) + last_over_time(quorumlog_group_pending_messages[2m])
+          ) > 1e4
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has a backlog of {{ $value | humanize }} messages"
+
+      - alert: QuorumlogGroupStuck
+        # The lag of a quiet or capped stream may never be large. The function resets counts how often the lag fell.
+        expr: |
+          max by (job, stream, group) (last_over_time(quorumlog_group_lag_messages[2m])) > 0
+          and max by (job, stream, group) (resets(quorumlog_group_lag_messages[5m])) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The lag of group {{ $labels.group }} of stream {{ $labels.stream }} is {{ $value | humanize }} and does not fall"
+
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.
         expr: |

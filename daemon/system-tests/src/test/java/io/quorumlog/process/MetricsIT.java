@@ -38,6 +38,9 @@ final class MetricsIT {
     /** They speak of this machine's disk, which others use as well. */
     private static final Set<String> OF_THE_MACHINE = Set.of("QuorumlogSlowDisk", "QuorumlogDiskFillsUp");
 
+    /** Prometheus would reject a whole scrape if this name were not escaped. */
+    private static final String GROUP = "a\"b\\\n";
+
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
 
@@ -72,6 +75,8 @@ final class MetricsIT {
             entry("Replication lag", List.of(new Expected(Lines.SOME, 0, 1e6))),
             entry("Free disk space", List.of(new Expected(Lines.ONE_A_MEMBER, MIB, HUGE))),
             entry("Log size", List.of(new Expected(Lines.ONE_A_MEMBER, 1, HUGE))),
+            entry("Consumer group lag", List.of(new Expected(Lines.ONE, 0, 0), new Expected(Lines.ONE, 0, 0))),
+            entry("Pending messages", List.of(new Expected(Lines.ONE, 1, 1), new Expected(Lines.ONE, 1, 1))),
             entry("Errors per second", List.of(new Expected(Lines.SOME, 1e-3, 1e3))),
             entry("Clients", List.of(new Expected(Lines.ONE_A_MEMBER, 0, 100), new Expected(Lines.ANY, 1, 100))),
             entry("CPU", List.of(new Expected(Lines.ONE_A_MEMBER, 1e-4, 64))),
@@ -82,6 +87,8 @@ final class MetricsIT {
         final Path configuration = configure();
         try (PrometheusServer prometheus = PrometheusServer.start(configuration)) {
             final int leader = startAll();
+            cluster.awaitLevel(5);
+            leaveAMessagePending();
             try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);
@@ -98,6 +105,12 @@ final class MetricsIT {
                         List.of(),
                         prometheus.query(
                                 "max_over_time(ALERTS{alertname=\"QuorumlogNoLeader\", alertstate=\"firing\"}[5m])"));
+
+                ProcessCluster.untilTrue("a second message", () -> {
+                    askLeader("XADD", "s", "2", "f", "v");
+                    return Long.valueOf(2).equals(askLeader("XLEN", "s"));
+                });
+                awaitAlerts(prometheus, Set.of("QuorumlogMemberDown", "QuorumlogNoFailureLeft", "QuorumlogGroupStuck"));
             }
         }
     }
@@ -145,14 +158,25 @@ final class MetricsIT {
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .untilAsserted(() -> {
-                    makeAnError();
+                    askLeader("NOSUCHCOMMAND"); // for the panel of errors
                     assertEquals(List.of(), nonsense(prometheus, board, running));
                 });
     }
 
-    private void makeAnError() {
+    /** Each request may fail at a change of the leader, and is safe to repeat. */
+    private void leaveAMessagePending() {
+        ProcessCluster.untilTrue("a pending message", () -> {
+            askLeader("XADD", "s", "1", "f", "v");
+            askLeader("XGROUP", "CREATE", "s", GROUP, "1");
+            // A read would make the lag fall, which silences an alert for minutes.
+            askLeader("XCLAIM", "s", GROUP, "c", "0", "1", "FORCE");
+            return askLeader("XPENDING", "s", GROUP, "-", "+", "1") instanceof List<?> pending && !pending.isEmpty();
+        });
+    }
+
+    private Object askLeader(final Object... words) {
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
-            client.call("NOSUCHCOMMAND");
+            return client.call(words);
         }
     }
 
