@@ -1,6 +1,7 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,11 @@ final class StreamCliIT {
                     List.of("xtail a 149 --raw", "value 150"),
                     List.of("read --last 2 count 1 all --raw", "value 150"),
                     List.of("xrange missing"),
-                    List.of("xlen a", "150"));
+                    List.of("xlen a", "150"),
+                    List.of("xgroup create a g\\xff 100", "OK"),
+                    List.of("xgroup createconsumer a g\\xff c", "1"),
+                    List.of("groups", "a\tg\\xff\t1\t0\t50\t100-0\t\t\t\t"),
+                    List.of("groups b\\xff"));
             for (final List<String> step : dialog) {
                 shell.type(step.get(0));
                 expected.addAll(step.subList(1, step.size()));
@@ -77,6 +82,16 @@ final class StreamCliIT {
             values.add("\0\t\t");
             all.awaitLine(MANY + 1);
             assertEquals(values, all.lines());
+        }
+        try (ClientProcess shell = cli("pending", "--escaped")) {
+            shell.type("xreadgroup group g\\xff c count 2 streams a >");
+            shell.type("groups a");
+            shell.type("consumers a g\\xff");
+            shell.end();
+
+            assertLinesMatch(
+                    List.of("a\t101-0.*", "a\tg\\\\xff\t1\t2\t48\t102-0\t101-0\tc\t\\d+\t1", "c\t2\t\\d+"),
+                    shell.lines());
         }
     }
 }

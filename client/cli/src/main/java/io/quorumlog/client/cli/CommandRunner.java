@@ -29,7 +29,17 @@ final class CommandRunner {
                     Arrays.stream(Command.values())
                             .filter(command -> command.is(CommandFlag.IN_CLI))
                             .map(Command::lowerCaseName),
-                    Stream.of("multi", "exec", "discard", "streams", "xadd", "xrange", "xrevrange", "xtail"))
+                    Stream.of(
+                            "multi",
+                            "exec",
+                            "discard",
+                            "streams",
+                            "groups",
+                            "consumers",
+                            "xadd",
+                            "xrange",
+                            "xrevrange",
+                            "xtail"))
             .distinct()
             .toList();
 
@@ -96,7 +106,7 @@ final class CommandRunner {
             case "xrange" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
             case "xrevrange" -> List.of("--raw", "--json");
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
-            case "status", "members", "streams" -> List.of("--json");
+            case "status", "members", "streams", "groups", "consumers" -> List.of("--json");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };
@@ -185,6 +195,21 @@ final class CommandRunner {
                 checkCount(words, rest.size() <= 2);
                 new StreamCommands(client, printer.as(format(words, 1)))
                         .list(rest.size() == 2 ? payload(rest.get(1)) : new byte[] {'*'});
+            }
+            case "groups" -> {
+                List<byte[]> rest = withoutFormat(words, 1);
+                checkCount(words, rest.size() <= 2);
+                StreamCommands streams = new StreamCommands(client, printer.as(format(words, 1)));
+                if (rest.size() == 2) {
+                    streams.groups(payload(rest.get(1)));
+                } else {
+                    streams.allGroups();
+                }
+            }
+            case "consumers" -> {
+                checkCount(words, withoutFormat(words, 3).size() == 3);
+                new StreamCommands(client, printer.as(format(words, 3)))
+                        .consumers(payload(words.get(1)), payload(words.get(2)));
             }
             case "xrange", "xrevrange", "xtail" ->
                 readStream(withoutFormat(words, 2), printer.as(format(words, 2)), stop);

@@ -24,6 +24,14 @@ final class HelpText {
                                      entries were trimmed, unless --skip-trimmed is given
             streams [PATTERN] [--json]
                                      list the streams: name, length, last ID
+            groups [STREAM] [--json]
+                                     list the consumer groups of one stream or of all:
+                                     stream, group, consumers, pending messages, lag, last
+                                     delivered ID, and the oldest pending message's ID,
+                                     consumer, idle milliseconds and deliveries
+            consumers STREAM GROUP [--json]
+                                     list a group's consumers: name, pending messages, idle
+                                     milliseconds
             xadd STREAM [maxlen N] [iflast ID] ID FIELD VALUE [FIELD VALUE ...]
                                      add a message to a stream and print its ID; the ID *
                                      generates one; FIELD -- TEXT takes the rest of the

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.Member;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
 import java.io.IOException;
@@ -48,6 +49,37 @@ final class JsonLine {
             bytes(json, "stream", name);
             json.writeNumberField("length", info.length());
             json.writeStringField("last_id", info.lastId().toString());
+        });
+    }
+
+    /** @param oldest null if no message is pending. */
+    static byte[] group(byte[] stream, GroupReader.Group group, GroupReader.Pending oldest) {
+        return JsonText.object(json -> {
+            bytes(json, "stream", stream);
+            bytes(json, "group", group.name());
+            json.writeNumberField("consumers", group.consumers());
+            json.writeNumberField("pending", group.pending());
+            json.writeNumberField("lag", group.lag());
+            json.writeStringField("last_delivered_id", group.lastDeliveredId().toString());
+            json.writeFieldName("oldest_pending");
+            if (oldest == null) {
+                json.writeNull();
+            } else {
+                json.writeStartObject();
+                json.writeStringField("id", oldest.id().toString());
+                bytes(json, "consumer", oldest.consumer());
+                json.writeNumberField("idle_ms", oldest.idleMs());
+                json.writeNumberField("deliveries", oldest.deliveries());
+                json.writeEndObject();
+            }
+        });
+    }
+
+    static byte[] consumer(GroupReader.Consumer consumer) {
+        return JsonText.object(json -> {
+            bytes(json, "consumer", consumer.name());
+            json.writeNumberField("pending", consumer.pending());
+            json.writeNumberField("idle_ms", consumer.idleMs());
         });
     }
 

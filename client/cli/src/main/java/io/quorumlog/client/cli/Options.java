@@ -173,8 +173,8 @@ record Options(
         spec.addOption(OptionSpec.builder("--json")
                 .type(boolean.class)
                 .description(
-                        "print entries, messages, streams, members and status as JSON, one object per line; a payload that is not"
-                                + " UTF-8 is printed as payload_base64")
+                        "print entries, messages, streams, groups, consumers, members and status as JSON, one object"
+                                + " per line; a payload that is not UTF-8 is printed as payload_base64")
                 .build());
         spec.addOption(OptionSpec.builder("--escaped")
                 .type(boolean.class)

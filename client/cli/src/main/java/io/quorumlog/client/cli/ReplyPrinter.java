@@ -3,11 +3,13 @@ package io.quorumlog.client.cli;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.Leader;
 import io.quorumlog.client.Member;
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -124,6 +126,64 @@ final class ReplyPrinter {
         }
     }
 
+    /** @param oldest null if no message is pending. */
+    void group(byte[] stream, GroupReader.Group group, GroupReader.Pending oldest, boolean isFirst) {
+        if (isJson()) {
+            out.bytes(JsonLine.group(stream, group, oldest)).endLine();
+        } else if (forPerson) {
+            if (isFirst) {
+                out.line(groupColumns("stream", "group", "consumers", "pending", "lag") + "oldest pending");
+            }
+            String columns = groupColumns(
+                    escaped(stream), escaped(group.name()), group.consumers(), group.pending(), group.lag());
+            out.line(oldest == null ? columns.stripTrailing() : columns + inWords(oldest));
+        } else {
+            String ofOldest = oldest == null
+                    ? tabbed("", "", "", "")
+                    : tabbed(oldest.id(), escaped(oldest.consumer()), oldest.idleMs(), oldest.deliveries());
+            out.line(tabbed(
+                    escaped(stream),
+                    escaped(group.name()),
+                    group.consumers(),
+                    group.pending(),
+                    group.lag(),
+                    group.lastDeliveredId(),
+                    ofOldest));
+        }
+    }
+
+    private static String groupColumns(String stream, String group, Object consumers, Object pending, Object lag) {
+        return pad(stream, 20) + pad(group, 16) + pad("" + consumers, 11) + pad("" + pending, 9) + pad("" + lag, 10);
+    }
+
+    private static String inWords(GroupReader.Pending pending) {
+        return pending.id() + " with " + escaped(pending.consumer()) + " for " + duration(pending.idleMs())
+                + (pending.deliveries() > 1 ? ", delivered " + pending.deliveries() + " times" : "");
+    }
+
+    void consumer(GroupReader.Consumer consumer, boolean isFirst) {
+        String name = escaped(consumer.name());
+        if (isJson()) {
+            out.bytes(JsonLine.consumer(consumer)).endLine();
+        } else if (forPerson) {
+            if (isFirst) {
+                out.line(pad("consumer", 32) + pad("pending", 9) + "idle");
+            }
+            out.line(pad(name, 32) + pad(Long.toString(consumer.pending()), 9) + duration(consumer.idleMs()));
+        } else {
+            out.line(tabbed(name, consumer.pending(), consumer.idleMs()));
+        }
+    }
+
+    private static String duration(long ms) {
+        long seconds = ms / 1000;
+        return seconds < 120 ? seconds + " s" : seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
+    }
+
+    private static String tabbed(Object... fields) {
+        return Arrays.stream(fields).map(String::valueOf).collect(Collectors.joining("\t"));
+    }
+
     void noEntries() {
         none("entries");
     }
@@ -221,7 +281,7 @@ final class ReplyPrinter {
         return "(none)";
     }
 
-    private static String escaped(byte[] bytes) {
+    static String escaped(byte[] bytes) {
         return new String(PayloadText.escaped(bytes), StandardCharsets.UTF_8);
     }
 

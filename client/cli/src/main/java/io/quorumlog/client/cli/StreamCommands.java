@@ -2,6 +2,7 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
 import io.quorumlog.client.streams.StreamNames;
@@ -12,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Lists streams, and prints ranges of their messages. */
+/** Lists streams and their consumer groups, and prints ranges of their messages. */
 final class StreamCommands {
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
@@ -23,17 +24,25 @@ final class StreamCommands {
         this.printer = printer;
     }
 
-    /** Sorts each page, so that a short list is sorted and a long one takes no memory. */
     void list(byte[] pattern) {
+        scan(pattern, this::describe);
+        sayIfNone("streams");
+    }
+
+    /** Sorts each page, so that a short list is sorted and a long one takes no memory. */
+    private void scan(byte[] pattern, Consumer<byte[]> visitor) {
         StreamNames page = null;
         while (page == null || !page.isLast()) {
             page = StreamNames.scan(
                     client, page == null ? StreamNames.START : page.next(), pattern, StreamNames.MAX_COUNT);
-            page.names().stream().sorted(Arrays::compareUnsigned).forEach(this::describe);
+            page.names().stream().sorted(Arrays::compareUnsigned).forEach(visitor);
             printer.flush();
         }
+    }
+
+    private void sayIfNone(String what) {
         if (!hasPrinted) {
-            printer.none("streams");
+            printer.none(what);
         }
     }
 
@@ -43,6 +52,40 @@ final class StreamCommands {
             printer.stream(name, info, !hasPrinted);
             hasPrinted = true;
         }
+    }
+
+    void allGroups() {
+        scan(new byte[] {'*'}, this::describeGroups); // A stream may have been deleted since the scan.
+        sayIfNone("groups");
+    }
+
+    void groups(byte[] stream) {
+        if (!describeGroups(stream)) {
+            throw new CommandFailure("there is no stream '" + ReplyPrinter.escaped(stream) + "'; try streams");
+        }
+        sayIfNone("groups");
+    }
+
+    /** Returns false if the stream does not exist. */
+    private boolean describeGroups(byte[] stream) {
+        GroupReader reader = new GroupReader(client, stream);
+        List<GroupReader.Group> groups = reader.groups();
+        if (groups == null) {
+            return false;
+        }
+        for (GroupReader.Group group : groups) {
+            printer.group(stream, group, reader.oldestPending(group), !hasPrinted);
+            hasPrinted = true;
+        }
+        return true;
+    }
+
+    void consumers(byte[] stream, byte[] group) {
+        for (GroupReader.Consumer consumer : new GroupReader(client, stream).consumers(group)) {
+            printer.consumer(consumer, !hasPrinted);
+            hasPrinted = true;
+        }
+        sayIfNone("consumers");
     }
 
     /** @param arguments those after the name: {@code [FROM TO] [count N]} or {@code --last N}. */
@@ -68,9 +111,7 @@ final class StreamCommands {
         } else {
             printLast(stream, start.lastEntries(), count, print);
         }
-        if (!hasPrinted) {
-            printer.none("messages");
-        }
+        sayIfNone("messages");
     }
 
     private static void printLast(StreamReader stream, long last, long count, Consumer<Message> print) {

@@ -27,7 +27,7 @@ public final class StreamReader {
     /** Null if the stream does not exist. */
     public @Nullable StreamInfo info() {
         Reply reply = client.command(word("XINFO"), word("STREAM"), name);
-        if (reply instanceof Reply.Failure failure && failure.text().equals("ERR no such key")) {
+        if (StreamReplies.isNoStream(reply)) {
             return null;
         }
         List<Reply> map = StreamReplies.array(reply, 0);

@@ -46,6 +46,10 @@ public final class StreamReplies {
         throw unexpected("an integer");
     }
 
+    static boolean isNoStream(Reply reply) {
+        return reply instanceof Reply.Failure failure && failure.text().equals("ERR no such key");
+    }
+
     static String text(Reply reply) {
         return new String(bytes(reply), StandardCharsets.UTF_8);
     }

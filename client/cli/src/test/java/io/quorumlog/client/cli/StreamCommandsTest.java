@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.fake.FakeNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -114,12 +116,81 @@ class StreamCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"streams", "xadd s * f v", "xrange s", "xtail s", "xlen s"})
+    @ValueSource(strings = {"streams", "groups", "groups s", "consumers s g", "xadd s * f v", "xrange s", "xtail s", "xlen s"})
     void oldNodeIsNamedAsTheCause(String line) {
         Result result = run("", line.split(" ", -1));
 
         assertEquals(1, result.status());
         assertTrue(result.errors().startsWith("client: the node's version has no streams: upgrade"), result.errors());
+    }
+
+    private static String group(String name, int pending) {
+        return "*10\r\n" + bulk("name") + bulk(name) + bulk("consumers") + ":2\r\n" + bulk("pending") + ":" + pending
+                + "\r\n" + bulk("last-delivered-id") + bulk("9-0") + bulk("lag") + ":40\r\n";
+    }
+
+    /** The stream "s" has two groups. The stream "gone" and the group "left" are deleted while they are listed. */
+    private void haveGroups() {
+        Map<String, String> replies = Map.of(
+                "SCAN 0 MATCH * COUNT 1000", "*2\r\n" + bulk("0") + "*2\r\n" + bulk("s") + bulk("gone"),
+                "XINFO GROUPS gone", "-ERR no such key\r\n",
+                "XINFO GROUPS s", "*2\r\n" + group("g", 3) + group("left", 1),
+                "XPENDING s g - + 1", "*1\r\n*4\r\n" + bulk("7-0") + bulk("a\tb") + ":300000\r\n:4\r\n",
+                "XPENDING s left - + 1", "-NOGROUP No such key 's' or consumer group 'left'\r\n",
+                "XINFO CONSUMERS s g",
+                        "*1\r\n*6\r\n" + bulk("name") + bulk("a\tb") + bulk("pending") + ":3\r\n" + bulk("idle")
+                                + ":1500\r\n");
+        node.script((words, session) -> {
+            String reply = replies.get(String.join(" ", words));
+            if (reply != null) {
+                session.reply(reply);
+            }
+            return reply != null;
+        });
+    }
+
+    @Test
+    void groupsShowWhoHoldsTheOldestPendingMessage() {
+        haveGroups();
+
+        assertEquals(
+                new Result(0, "s\tg\t2\t3\t40\t9-0\t7-0\ta\\tb\t300000\t4\ns\tleft\t2\t1\t40\t9-0\t\t\t\t\n", ""),
+                run("", "groups"));
+        assertEquals(new Result(0, "a\\tb\t3\t1500\n", ""), run("", "consumers", "s", "g"));
+        assertEquals(
+                """
+                {"stream":"s","group":"g","consumers":2,"pending":3,"lag":40,"last_delivered_id":"9-0",\
+                "oldest_pending":{"id":"7-0","consumer":"a\\tb","idle_ms":300000,"deliveries":4}}
+                {"stream":"s","group":"left","consumers":2,"pending":1,"lag":40,"last_delivered_id":"9-0",\
+                "oldest_pending":null}
+                {"consumer":"a\\tb","pending":3,"idle_ms":1500}
+                """,
+                run("groups s --json\nconsumers s g --json\n").output());
+        assertEquals(new Result(1, "", "client: there is no stream 'gone'; try streams\n"), run("", "groups", "gone"));
+        assertEquals(1, run("", "groups", "s", "g").status());
+        assertEquals(1, run("", "consumers", "s").status());
+    }
+
+    @Test
+    void promptShowsGroupsInColumns() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ReplyPrinter printer = new ReplyPrinter(new Output(out), true, Format.PLAIN);
+        byte[] stream = "orders".getBytes(UTF_8);
+        byte[] consumer = "worker-2".getBytes(UTF_8);
+        GroupReader.Group group = new GroupReader.Group("billing".getBytes(UTF_8), 2, 3, 40, MessageId.ZERO);
+
+        printer.group(stream, group, new GroupReader.Pending(new MessageId(7, 0), consumer, 300_000, 4), true);
+        printer.group(stream, group, null, false);
+        printer.consumer(new GroupReader.Consumer(consumer, 3, 1500), true);
+        printer.flush();
+
+        assertEquals("""
+                stream              group           consumers  pending  lag       oldest pending
+                orders              billing         2          3        40        7-0 with worker-2 for 5 min, delivered 4 times
+                orders              billing         2          3        40
+                consumer                        pending  idle
+                worker-2                        3        1 s
+                """, out.toString(UTF_8));
     }
 
     /** A stream with message 1. After that was read, it has only message 5, or is gone. */

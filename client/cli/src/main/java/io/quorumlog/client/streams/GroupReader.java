@@ -1,0 +1,76 @@
+package io.quorumlog.client.streams;
+
+import static io.quorumlog.client.streams.StreamNames.word;
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.bytes;
+import static io.quorumlog.client.streams.StreamReplies.id;
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.value;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the state of one stream's consumer groups. Any node may answer. */
+public final class GroupReader {
+    private final QuorumLogClient client;
+    private final byte[] stream;
+
+    /** @param lag the number of messages that the group has yet to receive. */
+    @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
+    public record Group(byte[] name, long consumers, long pending, long lag, MessageId lastDeliveredId) {}
+
+    /** @param idleMs the time since its last request. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Consumer(byte[] name, long pending, long idleMs) {}
+
+    /** @param idleMs the time since its last delivery. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Pending(MessageId id, byte[] consumer, long idleMs, long deliveries) {}
+
+    public GroupReader(QuorumLogClient client, byte[] stream) {
+        this.client = client;
+        this.stream = stream;
+    }
+
+    /** In the order of their names. Null if the stream does not exist. */
+    public @Nullable List<Group> groups() {
+        Reply reply = client.command(word("XINFO"), word("GROUPS"), stream);
+        if (StreamReplies.isNoStream(reply)) {
+            return null;
+        }
+        return array(reply, 0).stream()
+                .map(group -> array(group, 0))
+                .map(map -> new Group(
+                        bytes(value(map, "name")),
+                        number(value(map, "consumers")),
+                        number(value(map, "pending")),
+                        number(value(map, "lag")),
+                        id(value(map, "last-delivered-id"))))
+                .toList();
+    }
+
+    /** In the order of their names. */
+    public List<Consumer> consumers(byte[] group) {
+        return array(client.command(word("XINFO"), word("CONSUMERS"), stream, group), 0).stream()
+                .map(consumer -> array(consumer, 0))
+                .map(map -> new Consumer(
+                        bytes(value(map, "name")), number(value(map, "pending")), number(value(map, "idle"))))
+                .toList();
+    }
+
+    /** The pending message with the lowest ID. Null if there is none, or if the group no longer exists. */
+    public @Nullable Pending oldestPending(Group group) {
+        if (group.pending() == 0) {
+            return null;
+        }
+        Reply reply = client.command(word("XPENDING"), stream, group.name(), word("-"), word("+"), word("1"));
+        boolean isGone = reply instanceof Reply.Failure failure && failure.text().startsWith("NOGROUP");
+        if (isGone || array(reply, 0).isEmpty()) {
+            return null;
+        }
+        List<Reply> parts = array(array(reply, 1).get(0), 4);
+        return new Pending(id(parts.get(0)), bytes(parts.get(1)), number(parts.get(2)), number(parts.get(3)));
+    }
+}
