@@ -72,6 +72,24 @@ interface Stream {
     name: Bytes;
     length: number;
     lastId: string;
+    /** The largest lag of its groups, if it has any. */
+    lag?: number;
+}
+
+interface Group {
+    name: Bytes;
+    consumers: number;
+    pending: number;
+    lag: number;
+    /** The pending message with the lowest ID. */
+    oldest?: {id: string; consumer: Bytes; idleMs: number; deliveries: number};
+}
+
+interface GroupPage {
+    /** The number of the stream's groups. */
+    total: number;
+    /** Those with the largest backlog, in the order of their names. */
+    groups: Group[];
 }
 
 interface StreamPage {

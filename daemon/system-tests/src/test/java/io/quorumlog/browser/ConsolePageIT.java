@@ -329,7 +329,7 @@ final class ConsolePageIT {
 
     @Test
     @OpensItsOwnPage
-    void streamsAndTheirMessagesAreShownAsText() {
+    void streamsAndTheirGroupsAndMessagesAreShownAsText() {
         final String hostile = "<img src=x onerror=alert(1)>\u202e" + "w".repeat(200);
         ProcessCluster.untilTrue("streams", () -> client.command("DBSIZE") instanceof Reply.Number);
         try {
@@ -354,6 +354,13 @@ final class ConsolePageIT {
             client.command(
                     bytes("XADD"), bytes(hostile), bytes("13"), new byte[] {(byte) 0xff, 0}, bytes("x".repeat(600)));
             assertThat(messages.first()).hasText("13-0ff 00 " + "x".repeat(512) + " and 88 more bytes");
+            assertThat(page.locator("#stream-groups")).isHidden();
+            client.command("XGROUP", "CREATE", hostile, hostile, "0");
+            client.command("XREADGROUP", "GROUP", hostile, hostile, "COUNT", "2", "STREAMS", hostile, ">");
+            final String shown = hostile.replace("\u202e", "\\u202e");
+            assertThat(page.locator("#group-list li"))
+                    .containsText(shown + "Consumers 1Pending 2Lag 11Oldest pending: 1-0, with " + shown + " for ");
+            assertThat(streams).containsText("Largest lag 11");
             button("13-0").click();
             assertFits("streams");
             assertEquals(List.of(), judged("{}"));

@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 
 /** What the console takes from a node's METRICS. An older node has none. */
 final class Metrics {
+    /** Only at the start of a line, because the name of a stream or group can look like a bucket. */
     private static final Pattern BUCKET = Pattern.compile(
-            "quorumlog_([a-z_]+)_duration_seconds_bucket\\{(?:peer=\"([0-9]+)\",)?le=\"([^\"]+)\"} ([0-9]{1,18})");
+            "^quorumlog_([a-z_]+)_duration_seconds_bucket\\{(?:peer=\"([0-9]+)\",)?le=\"([^\"]+)\"} ([0-9]{1,18})",
+            Pattern.MULTILINE);
 
     static final Metrics NONE = new Metrics(""); // below the pattern that it needs
 

@@ -75,6 +75,7 @@ final class Routes {
             case "GET /entries" -> entries(request);
             case "GET /search" -> search(request);
             case "GET /streams" -> streamPages.streams(request);
+            case "GET /groups" -> streamPages.groups(request);
             case "GET /messages" -> streamPages.messages(request);
             case "POST /append" -> append(request);
             case "POST /transfer" -> {

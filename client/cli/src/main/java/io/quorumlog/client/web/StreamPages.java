@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamException;
@@ -17,12 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Serves pages of the list of streams and of a stream's messages. The work and the size of each page are bounded. */
+/** Serves pages of streams, and of a stream's groups and messages. The work and the size of each page are bounded. */
 final class StreamPages {
-    /** Streams or messages per page. */
+    /** Streams, groups or messages per page. */
     static final int LENGTH = 10;
 
     /** Enough to search 100,000 names of 64 bytes. A longer search continues on the next page. */
@@ -55,11 +58,69 @@ final class StreamPages {
                     head(json, name);
                     json.writeNumberField("length", info.length());
                     json.writeStringField("lastId", info.lastId().toString());
+                    writeLargestLag(json, new GroupReader(log, name));
                     json.writeEndObject();
                 }
             }
             json.writeEndArray();
         });
+    }
+
+    private static void writeLargestLag(JsonGenerator json, GroupReader reader) throws IOException {
+        List<GroupReader.Group> groups;
+        try {
+            groups = groupsOf(reader);
+        } catch (StreamException e) {
+            return; // A stream with too many groups for one reply must not hide the list. Choosing it shows the error.
+        }
+        if (!groups.isEmpty()) {
+            json.writeNumberField(
+                    "lag", groups.stream().mapToLong(GroupReader.Group::lag).max().orElseThrow());
+        }
+    }
+
+    private static List<GroupReader.Group> groupsOf(GroupReader reader) {
+        return Objects.requireNonNullElse(reader.groups(), List.of());
+    }
+
+    /** The groups of {@code stream} with the largest backlog. They are sorted by name, so that rows stay in place. */
+    void groups(Request request) throws IOException, Refusal {
+        byte[] name = name(request.text("stream"));
+        answer(request, json -> {
+            GroupReader reader = new GroupReader(client.get(), name);
+            List<GroupReader.Group> all = groupsOf(reader);
+            List<GroupReader.Group> shown = all.stream()
+                    .sorted(Comparator.comparingLong(group -> -(group.lag() + group.pending())))
+                    .limit(LENGTH)
+                    .sorted(Comparator.comparing(GroupReader.Group::name, Arrays::compareUnsigned))
+                    .toList();
+            json.writeNumberField("total", all.size());
+            json.writeArrayFieldStart("groups");
+            for (GroupReader.Group group : shown) {
+                write(json, group, reader.oldestPending(group));
+            }
+            json.writeEndArray();
+        });
+    }
+
+    private static void write(JsonGenerator json, GroupReader.Group group, GroupReader.Pending oldest)
+            throws IOException {
+        json.writeStartObject();
+        json.writeFieldName("name");
+        head(json, group.name());
+        json.writeNumberField("consumers", group.consumers());
+        json.writeNumberField("pending", group.pending());
+        json.writeNumberField("lag", group.lag());
+        if (oldest != null) {
+            json.writeObjectFieldStart("oldest");
+            json.writeStringField("id", oldest.id().toString());
+            json.writeFieldName("consumer");
+            head(json, oldest.consumer());
+            json.writeNumberField("idleMs", oldest.idleMs());
+            json.writeNumberField("deliveries", oldest.deliveries());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
     }
 
     /** Takes longer steps while few names match. A step with too many matches is repeated, because it has only one cursor. */

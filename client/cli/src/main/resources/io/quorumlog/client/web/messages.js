@@ -30,7 +30,6 @@ export class Messages {
         this.#rows.clear();
         $('message-list').replaceChildren();
         put($('messages-stream'), shownName(name));
-        $('stream-messages').hidden = false;
         this.#turnTo(null);
     }
 

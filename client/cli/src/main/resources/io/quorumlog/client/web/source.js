@@ -221,6 +221,16 @@ export class Source {
     }
 
     /**
+     * A stream's consumer groups.
+     *
+     * @param {Bytes} name
+     * @returns {Promise<GroupPage | Problem>}
+     */
+    groups(name) {
+        return this.#poll(`groups?${new URLSearchParams({stream: name.payload})}`);
+    }
+
+    /**
      * A page of a stream's messages.
      *
      * @param {Bytes} name

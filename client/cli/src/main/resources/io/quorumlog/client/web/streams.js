@@ -2,6 +2,7 @@
 
 import {$, arrange, button, keepFocus, make, put} from './dom.js';
 import {whole} from './format.js';
+import {figure, Groups} from './groups.js';
 import {Messages} from './messages.js';
 import {shownName} from './payload.js';
 import {Poll} from './poll.js';
@@ -10,6 +11,8 @@ const FIRST = '0';
 
 class StreamRow {
     #length = make('span');
+    #lag = make('span');
+    #lagColumn = figure('Largest lag', this.#lag);
     #lastId = make('span', {class: 'message-id'});
     #name;
 
@@ -20,13 +23,14 @@ class StreamRow {
     constructor(name, onChoose) {
         this.#name = button(shownName(name), onChoose);
         this.#name.title = shownName(name);
-        this.node = make('li', {class: 'stream'}, this.#name,
-            make('span', {class: 'n'}, make('span', {class: 'unseen'}, 'Length '), this.#length), this.#lastId);
+        this.node = make('li', {class: 'stream'}, this.#name, figure('Length', this.#length), this.#lagColumn, this.#lastId);
     }
 
     /** @param {Stream} stream */
     show(stream) {
         put(this.#length, whole.format(stream.length));
+        put(this.#lag, whole.format(stream.lag ?? 0));
+        this.#lagColumn.hidden = stream.lag === undefined;
         put(this.#lastId, stream.lastId);
     }
 
@@ -38,6 +42,7 @@ class StreamRow {
 
 export class Streams {
     #filter = $('stream-filter', HTMLInputElement);
+    #groups;
     #messages;
     #poll;
     /** The cursors of the earlier pages and of this one. */
@@ -51,6 +56,7 @@ export class Streams {
 
     /** @param {import('./source.js').Source} source */
     constructor(source) {
+        this.#groups = new Groups(source);
         this.#messages = new Messages(source);
         this.#poll = new Poll($('streams'), () => source.streams(this.#cursors.at(-1) ?? FIRST, this.#filter.value), page => this.#show(page));
         this.#filter.addEventListener('input', () => this.#turnTo([FIRST]));
@@ -111,9 +117,11 @@ export class Streams {
     #choose(name, isByHand) {
         this.#chosen = name.payload;
         this.#rows.forEach((row, key) => row.mark(key === this.#chosen));
+        $('stream-details').hidden = false;
+        this.#groups.open(name);
         this.#messages.open(name);
         if (isByHand) {
-            $('messages-title').scrollIntoView({block: 'nearest'}); // On a phone, the messages are below the list.
+            $('messages-title').scrollIntoView({block: 'nearest'}); // On a phone, the details are below the list.
         }
     }
 }

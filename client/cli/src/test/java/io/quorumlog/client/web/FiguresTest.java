@@ -110,6 +110,13 @@ class FiguresTest {
     }
 
     @Test
+    void namesInLabelsAreNotTakenForBuckets() {
+        String labels = "{stream=\"quorumlog_commit_duration_seconds_bucket{le=\",group=\"} 1\"}";
+
+        assertEquals(Buckets.NONE, new Metrics("quorumlog_group_lag_messages" + labels + " 5\n").commits());
+    }
+
+    @Test
     void quantilesBeyondAllBoundsAreTheLastBound() {
         Buckets buckets = new Metrics("quorumlog_commit_duration_seconds_bucket{le=\"10\"} 1\n"
                         + "quorumlog_commit_duration_seconds_bucket{le=\"+Inf\"} 9\n")

@@ -59,8 +59,11 @@ class StreamPagesTest {
             switch (words.get(0)) {
                 case "DBSIZE" -> session.reply(":" + STREAMS + "\r\n");
                 case "XINFO" ->
-                    session.reply("*6\r\n" + bulk("length") + ":1\r\n" + bulk("last-generated-id") + bulk("1-0")
-                            + bulk("entries-added") + ":1\r\n");
+                    session.reply(
+                            words.get(1).equals("GROUPS")
+                                    ? groupsOf(words.get(2))
+                                    : "*6\r\n" + bulk("length") + ":1\r\n" + bulk("last-generated-id") + bulk("1-0")
+                                            + bulk("entries-added") + ":1\r\n");
                 case "SCAN" -> {
                     int from = Integer.parseInt(words.get(1));
                     int end = Math.min(STREAMS, from + Integer.parseInt(words.get(5)));
@@ -78,6 +81,17 @@ class StreamPagesTest {
             }
             return true;
         });
+    }
+
+    /** The stream s1 has the groups g10 to g29 with those lags, and s2 has too many for a reply. */
+    private static String groupsOf(String stream) {
+        if (!stream.equals("s1")) {
+            return stream.equals("s2") ? "-ERR the reply would exceed 4 MiB\r\n" : "*0\r\n";
+        }
+        return IntStream.range(10, 30)
+                .mapToObj(i -> "*10\r\n" + bulk("name") + bulk("g" + i) + bulk("consumers") + ":1\r\n" + bulk("pending")
+                        + ":0\r\n" + bulk("last-delivered-id") + bulk("0-0") + bulk("lag") + ":" + i + "\r\n")
+                .collect(Collectors.joining("", "*20\r\n", ""));
     }
 
     private String get(String path) throws IOException {
@@ -115,6 +129,20 @@ class StreamPagesTest {
     }
 
     @Test
+    void onlyTheGroupsWithTheLargestBacklogAreShown() throws IOException {
+        haveManyStreams();
+
+        String groups = get("/groups?stream=czE");
+        assertTrue(groups.startsWith("{\"total\":20,"), groups);
+        assertEquals(IntStream.range(20, 30).mapToObj(i -> "g" + i).toList(), names(groups));
+        assertTrue(get("/groups?stream=czI").startsWith("{\"problem\":\"ERR the reply would exceed"));
+        String streams = get("/streams");
+        assertEquals(StreamPages.LENGTH, names(streams).size(), streams);
+        assertTrue(streams.contains("\"czE=\"},\"length\":1,\"lastId\":\"1-0\",\"lag\":29}"), streams);
+        assertEquals(streams.indexOf("\"lag\""), streams.lastIndexOf("\"lag\""), streams);
+    }
+
+    @Test
     void filterIsNotAPattern() throws IOException {
         haveManyStreams();
 
@@ -125,7 +153,8 @@ class StreamPagesTest {
     @Test
     void nodeWithoutStreamsIsAStateAndBadInputIsRefused() throws IOException {
         assertTrue(get("/streams").startsWith("{\"problem\":\"the node's version has no streams"));
-        for (String path : List.of("/streams?cursor=x", "/messages?stream=!", "/messages?stream=&before=x")) {
+        for (String path :
+                List.of("/streams?cursor=x", "/groups?stream=!", "/messages?stream=!", "/messages?stream=&before=x")) {
             assertEquals(400, new Browser(console.port()).get(path).status(), path);
         }
     }
