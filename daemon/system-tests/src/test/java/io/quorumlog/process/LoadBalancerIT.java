@@ -7,8 +7,6 @@ import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LoadBalancerIT {
     private static final int FIRST_ADVERTISED_PORT = 16500;
 
-    private final int proxyPort = FreePorts.next();
     private final int firstHttpPort = FreePorts.nextRun(3);
 
     @RegisterExtension
@@ -44,25 +41,18 @@ final class LoadBalancerIT {
 
     @Test
     void oneAddressFollowsTheLeaderThroughATransferAndAKill() throws Exception {
-        final String haproxy = UnpackedTool.HAPROXY.path();
         cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
-        final Process proxy = new ProcessBuilder(
-                        haproxy, "-db", "-f", configuration().toString())
-                .redirectErrorStream(true)
-                .redirectOutput(cluster.directory().resolve("haproxy.log").toFile())
-                .start();
-        try (RespClient connected = connectToLeader()) {
+        try (LoadBalancer proxy = new LoadBalancer(cluster, this::httpPort);
+                RespClient connected = connectToLeader(proxy)) {
             final int first = Integer.parseInt(connected.status().get("node_id"));
             connected.timeoutMs((int) ProcessCluster.PATIENCE.toMillis());
             cluster.lead(cluster.follower(first));
             assertTrue(
                     connected.isClosedByPeer(), "a client that does not identify itself is disconnected by the proxy");
-            connectToLeader().close();
+            connectToLeader(proxy).close();
 
             cluster.kill(cluster.awaitLeader());
-            connectToLeader().close();
-        } finally {
-            proxy.destroyForcibly().waitFor();
+            connectToLeader(proxy).close();
         }
     }
 
@@ -96,26 +86,15 @@ final class LoadBalancerIT {
     }
 
     /** Reconnects until an append through the proxy succeeds. */
-    private RespClient connectToLeader() {
+    private RespClient connectToLeader(final LoadBalancer proxy) {
         final RespClient[] client = new RespClient[1];
         untilTrue("an append through the proxy", () -> {
             if (client[0] != null) {
                 client[0].close();
             }
-            client[0] = new RespClient(proxyPort);
+            client[0] = new RespClient(proxy.port());
             return client[0].call("APPEND", "hello") instanceof Long;
         });
         return client[0];
-    }
-
-    private Path configuration() throws IOException {
-        String text = Files.readString(Version.ROOT.resolve("docs/operate/load-balancer.md"))
-                .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1")
-                .replace(":6379", ":" + proxyPort);
-        for (int id = 1; id <= cluster.size(); id++) {
-            text = text.replace(
-                    "10.0.0." + id + ":6500 port 7500", cluster.clientAddress(id) + " port " + httpPort(id));
-        }
-        return Files.writeString(cluster.directory().resolve("haproxy.cfg"), text);
     }
 }
