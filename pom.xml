@@ -69,6 +69,7 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- The same as that of playwright-core in client/cli/src/web/package.json. -->
     <playwright.version>1.64.0</playwright.version>
+    <spring-data-redis.version>4.2.0</spring-data-redis.version>
 
     <!-- Plugins. From 3.7 on, exec and Surefire want Maven 3.9, and 3.8 is what Debian has. -->
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
@@ -114,7 +115,7 @@
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
     <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
-    <checked.packages>auth|membership|replica/MembershipTracker|raft/(MemberSlots|MembershipRules)|codec/(record/MembersEntry|peer/MembersMessage|text/Addresses)|state|table|writer|stream|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/(Table|Message|Checkpoint)Entry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|client/streams|bench/(Report|Compare)[A-Za-z]+|process/(SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?</checked.packages>
+    <checked.packages>auth|membership|replica/MembershipTracker|raft/(MemberSlots|MembershipRules)|codec/(record/MembersEntry|peer/MembersMessage|text/Addresses)|state|table|writer|stream|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/(Table|Message|Checkpoint)Entry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|client/streams|bench/(Report|Compare)[A-Za-z]+|languages/(GroupConsumer|SocketIoServer|StreamProgramsIT)|process/(LoadBalancer|SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?</checked.packages>
 
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
@@ -274,6 +275,11 @@
         <groupId>io.lettuce</groupId>
         <artifactId>lettuce-core</artifactId>
         <version>${lettuce.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.data</groupId>
+        <artifactId>spring-data-redis</artifactId>
+        <version>${spring-data-redis.version}</version>
       </dependency>
       <dependency>
         <groupId>io.fabric8</groupId>
