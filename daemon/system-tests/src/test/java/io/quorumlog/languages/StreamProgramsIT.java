@@ -93,6 +93,9 @@ final class StreamProgramsIT {
                     "MKSTREAM");
             consumers.put(consumer, consumer.start(cluster));
         }
+        // Orders that pile up while the programs start would only make the test longer.
+        consumers.forEach((consumer, program) ->
+                program.awaitLines("first read of " + consumer, lines -> hasFigure(consumer, "consumers", 1)));
     }
 
     private void injectFaults(final Runnable awaitProgress) {
@@ -119,11 +122,7 @@ final class StreamProgramsIT {
     }
 
     private void check(final GroupConsumer consumer, final List<String> added) {
-        untilTrue(
-                consumer + " to get every order",
-                () -> list("XINFO", "GROUPS", "orders").stream()
-                        .anyMatch(group ->
-                                group.contains(consumer.group) && group.get(group.indexOf("lag") + 1).equals(0L)));
+        untilTrue(consumer + " to get every order", () -> hasFigure(consumer, "lag", 0));
         final RunningProgram program = consumers.get(consumer);
         program.close();
         final List<String> processed = ids(program.lines(), "processed");
@@ -144,6 +143,12 @@ final class StreamProgramsIT {
                         .toList(),
                 consumer + ": pending after a confirmed XACK");
         assertEquals(processed.stream().distinct().toList(), processed, consumer + ": delivered as new twice");
+    }
+
+    private boolean hasFigure(final GroupConsumer consumer, final String field, final long value) {
+        return list("XINFO", "GROUPS", "orders").stream()
+                .filter(group -> group.contains(consumer.group))
+                .anyMatch(group -> group.get(group.indexOf(field) + 1).equals(value));
     }
 
     /** The IDs in the lines that begin with a word. */
