@@ -8,7 +8,7 @@ import java.util.Arrays;
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
 
-    static final int PENDING_FIELD = 4;
+    private static final int PENDING_FIELD = 4;
     static final int VALUE_LENGTH = 7 * Long.BYTES;
     static final int MAX_EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM + Groups.MAX_NAME_LENGTH + VALUE_LENGTH;

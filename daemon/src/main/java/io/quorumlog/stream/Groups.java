@@ -57,18 +57,6 @@ public final class Groups {
         return rows.count(GroupKey.GROUP);
     }
 
-    /** The number of pending messages of all groups. It visits one row per group. */
-    public long totalPending() {
-        long total = 0;
-        final int groups = total();
-        if (groups > 0 && rows.findAfter(probe.begin(GroupKey.GROUP, 0).buffer, 0, 1, probe.row)) {
-            for (int i = 0; i < groups; i++, rows.next(probe.row)) {
-                total += probe.field(GroupRow.PENDING_FIELD);
-            }
-        }
-        return total;
-    }
-
     /** The number of the selected stream's groups. */
     public int count() {
         int count = 0;

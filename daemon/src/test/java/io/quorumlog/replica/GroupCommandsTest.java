@@ -170,7 +170,7 @@ class GroupCommandsTest {
         member.ask("XREADGROUP GROUP g a STREAMS u >", "XREADGROUP GROUP h a STREAMS u >");
         final Groups groups = member.replica.groups();
         assertEquals(4, groups.total());
-        assertEquals(2, groups.totalPending());
+        assertEquals(List.of(1), ids(member.ask("XPENDING u h - + 9")));
         member.ask("DEL t", "XGROUP DESTROY u h");
         assertEquals(2, groups.total());
         assertEquals(List.of(1), ids(member.ask("XPENDING u g - + 9")));
