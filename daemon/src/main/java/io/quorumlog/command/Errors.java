@@ -13,10 +13,13 @@ public final class Errors {
     /** Digits of the largest number. If an argument is correct and longer than this, it is a payload. */
     private static final int LONGEST_NUMBER = 19;
 
-    /** The Redis commands for other data types that an application is likely to send first. */
+    /** The unsupported Redis commands that an application is likely to send. */
     private static final Set<String> OF_OTHER_TYPES = Set.of(
             ("GET SET SETEX SETNX MGET MSET INCR INCRBY DECR HGET HSET HMGET HMSET HGETALL HDEL LPUSH RPUSH LPOP RPOP BLPOP"
-                            + " BRPOP LRANGE LLEN SADD SREM SMEMBERS ZADD ZCOUNT ZRANGE ZRANGEBYSCORE ZPOPMIN EVAL EVALSHA")
+                            + " BRPOP LRANGE LLEN SADD SREM SMEMBERS ZADD ZCOUNT ZRANGE ZRANGEBYSCORE ZPOPMIN EVAL EVALSHA"
+                            + " PSETEX GETSET GETDEL GETEX STRLEN DECRBY HSETNX HINCRBY HEXISTS HKEYS HLEN HSCAN LINDEX LMOVE"
+                            + " BLMOVE LREM LTRIM SCARD SISMEMBER SPOP SSCAN ZCARD ZINCRBY ZREM ZREVRANGE ZSCAN ZSCORE"
+                            + " SETBIT GETBIT PFADD GEOADD FCALL PUBLISH SPUBLISH PUBSUB KEYS RENAME EXPIREAT PEXPIREAT")
                     .split(" "));
 
     private Errors() {}

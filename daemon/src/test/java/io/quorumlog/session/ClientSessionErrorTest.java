@@ -21,6 +21,7 @@ class ClientSessionErrorTest {
             quoteCharacter = '`',
             value = {
                 "nosuch             | -ERR unknown command 'nosuch'",
+                "publish a b        | -ERR unknown command 'publish'; of Redis' data types, only streams are supported",
                 "hset a b c         | -ERR unknown command 'hset'; of Redis' data types, only streams are supported",
                 "APPEND             | -ERR wrong number of arguments for 'append'",
                 "APPENDIF           | -ERR wrong number of arguments for 'appendif'",
