@@ -293,7 +293,7 @@ final class CommandRunner {
         }
         boolean retries = retryUncertain && command(words).equals(StreamWrites.XADD);
         for (int repeats = 0; ; repeats++) {
-            Reply reply = StreamWrites.send(client, List.of(words)).get(0);
+            Reply reply = StreamWrites.sendOne(client, words);
             if (!retries
                     || !StreamWrites.isUncertain(reply)
                     || repeats == MOST_REPEATS

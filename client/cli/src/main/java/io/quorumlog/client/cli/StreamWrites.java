@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli;
 
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.StreamReplies;
@@ -34,6 +36,41 @@ final class StreamWrites {
     static List<Reply> send(QuorumLogClient client, List<List<byte[]>> commands) {
         return client.commandsOnce(
                 commands.stream().map(words -> words.toArray(new byte[0][])).toList());
+    }
+
+    /** A blocking xreadgroup waits in short requests, so that it may wait longer than the timeout for a reply. */
+    static Reply sendOne(QuorumLogClient client, List<byte[]> words) {
+        int at = CommandRunner.command(words).equals("xreadgroup") ? blockTime(words) : -1;
+        long blockMs = at < 0 ? -1 : CommandRunner.number(new String(words.get(at), StandardCharsets.UTF_8));
+        if (blockMs < 0) {
+            return send(client, List.of(words)).get(0);
+        }
+        List<byte[]> slice = new ArrayList<>(words);
+        long leftMs = blockMs == 0 ? Long.MAX_VALUE : blockMs;
+        while (true) {
+            long sliceMs = Math.min(leftMs, StreamTail.BLOCK_MS);
+            slice.set(at, Long.toString(sliceMs).getBytes(StandardCharsets.UTF_8));
+            Reply reply = send(client, List.of(slice)).get(0);
+            leftMs -= sliceMs;
+            if (leftMs == 0 || !(reply instanceof Reply.Nothing)) {
+                return reply;
+            }
+        }
+    }
+
+    /** The position of the time after xreadgroup's last BLOCK option; -1 if there is none. */
+    private static int blockTime(List<byte[]> words) {
+        int found = -1;
+        int at = 1;
+        while (at < words.size() - 1) {
+            String option = CommandRunner.command(words.subList(at, at + 1));
+            if (option.equals("streams")) {
+                break;
+            }
+            found = option.equals("block") ? at + 1 : found;
+            at += option.equals("group") ? 3 : option.equals("noack") ? 1 : 2;
+        }
+        return found;
     }
 
     static boolean isUncertain(Reply reply) {

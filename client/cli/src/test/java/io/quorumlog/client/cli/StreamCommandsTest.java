@@ -84,6 +84,23 @@ class StreamCommandsTest {
     }
 
     @Test
+    void groupReadWaitsInShortRequestsUntilItsTimeIsUpOrAMessageComes() {
+        List<String> times = Collections.synchronizedList(new ArrayList<>());
+        node.script((words, session) -> {
+            if (words.get(0).equals("xreadgroup")) {
+                times.add(words.get(words.size() - 4));
+                String message = "*1\r\n*2\r\n" + bulk("1-0") + "*2\r\n" + bulk("f") + bulk("v");
+                session.reply(times.size() < 5 ? "*-1\r\n" : "*1\r\n*2\r\n" + bulk("s") + message);
+            }
+            return words.get(0).equals("xreadgroup");
+        });
+
+        assertEquals(0, run("xreadgroup group block streams BLOCK 600 streams block >\n").status());
+        assertEquals(new Result(0, "s\t1-0\tf\tv\n", ""), run("xreadgroup group g c noack block 0 streams s >\n"));
+        assertEquals(List.of("250", "250", "100", "250", "250"), times);
+    }
+
+    @Test
     void linesKeepTheirOrderThroughAChangeOfLeader() {
         try (FakeNode next = node.peer().withId(2)) {
             List<String> added = Collections.synchronizedList(new ArrayList<>());
