@@ -1,5 +1,6 @@
 package io.quorumlog.languages;
 
+import java.util.stream.IntStream;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import java.io.IOException;
@@ -96,10 +97,13 @@ final class LanguagesPage {
     }
 
     private static String withPortsOf(final ProcessCluster cluster, final String program) {
-        String text = program.replace("scripts/client", "scripts/client --servers " + cluster.servers());
-        for (int id = 1; id <= cluster.size(); id++) {
-            text = text.replace(Integer.toString(FIRST_PORT - 1 + id), Integer.toString(cluster.clientPort(id)));
-        }
-        return text;
+        // In one pass, because a port such as 16501 contains one of the manual's.
+        final String ports = IntStream.range(0, cluster.size())
+                .mapToObj(i -> Integer.toString(FIRST_PORT + i))
+                .collect(Collectors.joining("|"));
+        return Pattern.compile(ports)
+                .matcher(program)
+                .replaceAll(port -> Integer.toString(cluster.clientPort(Integer.parseInt(port.group()) - FIRST_PORT + 1)))
+                .replace("scripts/client", "scripts/client --servers " + cluster.servers());
     }
 }
