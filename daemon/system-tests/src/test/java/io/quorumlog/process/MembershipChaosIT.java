@@ -1,6 +1,9 @@
 package io.quorumlog.process;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorumlog.codec.record.Level;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,15 +33,16 @@ final class MembershipChaosIT {
                 voters.add(id);
                 cluster.join(id, voterIds());
                 cluster.awaitOutput(id, "is not a member of the cluster yet");
-                changeAndKillLeader("ADD", id, cluster.peerAddress(id), cluster.clientAddress(id));
+                final Object[] add = {"ADD", id, cluster.peerAddress(id), cluster.clientAddress(id)};
+                cluster.start(sendAndKillLeader(add));
+                cluster.change(add);
                 finishStep(load);
             }
             for (final boolean removesLeader : List.of(true, false, false, true)) {
                 final int leader = cluster.awaitLeader();
                 final int id = removesLeader ? leader : cluster.follower(leader);
                 voters.remove(id);
-                changeAndKillLeader("REMOVE", id);
-                cluster.awaitRemoved(id);
+                remove(id);
                 finishStep(load);
             }
             System.out.println("membership chaos: " + load.finish(cluster) + " entries, each once; longest pause on the"
@@ -46,8 +50,18 @@ final class MembershipChaosIT {
         }
     }
 
-    /** Kills the leader alternately as soon as the command is sent, and as soon as it is answered. */
-    private void changeAndKillLeader(final Object... command) {
+    private void remove(final int id) {
+        final int killed = sendAndKillLeader("REMOVE", id);
+        // A leader may have recorded its own removal before the kill. Then it must refuse to start.
+        final boolean hasRecorded =
+                killed == id && Files.exists(cluster.dataDir(id).resolve("REMOVED"));
+        cluster.start(killed);
+        cluster.change("REMOVE", id);
+        assertEquals(hasRecorded ? 1 : 0, cluster.node(id).awaitExit(), cluster.node(id)::output);
+    }
+
+    /** Kills the leader alternately as soon as the command is sent, and as soon as it is answered. Returns its ID. */
+    private int sendAndKillLeader(final Object... command) {
         final int leader = cluster.awaitLeader();
         try (RespClient client = cluster.client(leader)) {
             client.send(command);
@@ -56,8 +70,7 @@ final class MembershipChaosIT {
             }
             cluster.kill(leader);
         }
-        cluster.start(leader);
-        cluster.change(command);
+        return leader;
     }
 
     private void finishStep(final ExactlyOnceLoad load) {
