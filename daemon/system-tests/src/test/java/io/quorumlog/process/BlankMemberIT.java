@@ -137,6 +137,8 @@ final class BlankMemberIT {
     @Test
     void membersThatMoveOneAfterTheOtherGoOn() throws IOException {
         cluster.startAll();
+        // A split first election may already have caused some.
+        final List<Integer> refusals = refusals();
         cluster.append("before");
 
         cluster.moveAll();
@@ -150,9 +152,11 @@ final class BlankMemberIT {
 
         cluster.append("after");
         assertEquals(List.of("before", "meanwhile", "after"), payloads());
-        for (int id = 1; id <= 3; id++) {
-            assertEquals(0, count(id, REFUSES), "node " + id);
-        }
+        assertEquals(refusals, refusals());
+    }
+
+    private List<Integer> refusals() {
+        return List.of(count(1, REFUSES), count(2, REFUSES), count(3, REFUSES));
     }
 
     private List<String> payloads() {

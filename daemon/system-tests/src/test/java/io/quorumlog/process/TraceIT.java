@@ -66,8 +66,9 @@ final class TraceIT {
 
     @Test
     void nodeGoesOnWhenItsTraceCanNotBeWritten() {
+        // A single member, because a split election would log other warnings.
+        cluster.setting("cluster", "1=127.0.0.1:" + cluster.peerPort(1) + ":" + cluster.clientPort(1));
         final NodeProcess node = cluster.start(1, Map.of("QUORUMLOG_TRACE", "/dev/full"));
-        cluster.start(2);
         cluster.append("a");
         cluster.append("b");
 
