@@ -46,6 +46,9 @@ final class SurvivorRunbooksIT {
             tail.awaitLine(1);
             final List<RespClient.Entry> before = cluster.awaitEqualLogs();
             final String clusterId = cluster.status(1).get("cluster_id");
+            // A member can commit and serve an entry before it has stored it.
+            final long kept = before.get(before.size() - 1).index();
+            ProcessCluster.untilTrue("member 1 to store the entry", () -> cluster.figure(1, "durable_index") >= kept);
             cluster.kill(1);
             writer.type("append lost");
             writer.awaitLine(2);
