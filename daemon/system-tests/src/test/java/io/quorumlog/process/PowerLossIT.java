@@ -73,7 +73,8 @@ final class PowerLossIT {
     @CsvSource({"mapped, EXT4, 200", "direct, EXT4, 5000", "direct, XFS, 200", "mapped, XFS, 5000"})
     void whenThePowerFailsEverywhereNothingAcknowledgedIsLost(
             final String mode, final TestDisk.Kind kind, final int paddingBytes) {
-        cluster.setting("write-mode", mode);
+        // With a short timeout, slow flushes during the elections cause a warning about the round-trip time.
+        cluster.setting("write-mode", mode).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         mountDisks(kind);
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 3, paddingBytes);
