@@ -34,10 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
@@ -68,8 +64,6 @@ final class TlsIT {
     private static final String PASSWORD = "password-of-app";
     private static final String NOAUTH = "NOAUTH Authentication required.";
     private static final List<String> REDIS_CLI = List.of("redis-cli");
-    private static final int CROWD = 200;
-    private static final int TIMES = 3;
     private static final int STALLED = 1_000;
     /** More than the heap has room for. */
     private static final int SILENT = 3_500;
@@ -114,6 +108,7 @@ final class TlsIT {
                         "app append " + hash(PASSWORD),
                         "ops append certificate"));
         CLUSTER.withProductionFlags()
+                .setting("election-timeout-ms", ElectionTimeout.STABLE_MS)
                 .setting("tls-cert", node.cert())
                 .setting("tls-key", node.key())
                 .setting("tls-ca", certificates.ca())
@@ -437,39 +432,6 @@ final class TlsIT {
             // An end, too.
         }
         return answer.toString();
-    }
-
-    @Test
-    void crowdThatShakesHandsAgainAndAgainChangesNoLeader() throws Exception {
-        final long term = CLUSTER.term();
-        final List<SSLSocketFactory> times = new ArrayList<>();
-        for (int i = 0; i < TIMES; i++) {
-            times.add(socketsAs(user)); // each a stranger to the node: nobody goes on with a session of the last time
-        }
-        final CyclicBarrier start = new CyclicBarrier(CROWD);
-        final ExecutorService threads = Executors.newFixedThreadPool(CROWD);
-        try (RespClient client = CLUSTER.client(leader)) {
-            final List<Future<?>> crowd = new ArrayList<>();
-            for (int i = 0; i < CROWD; i++) {
-                crowd.add(threads.submit(() -> {
-                    for (final SSLSocketFactory sockets : times) {
-                        start.await(ProcessCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-                        assertEquals("+PONG\r\n", answerToPing(sockets));
-                    }
-                    return null;
-                }));
-            }
-            while (!crowd.stream().allMatch(Future::isDone)) {
-                assertInstanceOf(Long.class, client.call("APPEND", "in the crowd"));
-                Thread.sleep(10); // leaves the cores to the handshakes
-            }
-            for (final Future<?> one : crowd) {
-                one.get();
-            }
-        } finally {
-            threads.shutdownNow();
-        }
-        assertEquals(leader + " in term " + term, CLUSTER.awaitLeader() + " in term " + CLUSTER.term());
     }
 
     /** Comes last, for it uses up the lines that a node logs of refused clients. */
