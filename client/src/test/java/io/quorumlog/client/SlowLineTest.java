@@ -28,6 +28,11 @@ class SlowLineTest {
     private static final int COUNT = 300; // 2.4 s
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    /** The client allows for a line that becomes three times slower. */
+    private static final long STALL_MS = 3 * 1000L * PAYLOAD_BYTES / BYTES_PER_S;
+
+    private static final int MAX_TRIALS = 5;
+
     private final FakeNode node = new FakeNode();
     private final SlowLine line;
 
@@ -45,7 +50,7 @@ class SlowLineTest {
         return String.format("%-" + PAYLOAD_BYTES + "s", "p" + i).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private List<CompletableFuture<Long>> appendAll(QuorumLogClient client) {
+    private static List<CompletableFuture<Long>> appendAll(QuorumLogClient client) {
         List<CompletableFuture<Long>> appends = new ArrayList<>();
         for (int i = 1; i <= COUNT; i++) {
             appends.add(client.appendAsync(payload(i)));
@@ -53,32 +58,65 @@ class SlowLineTest {
         return appends;
     }
 
+    /**
+     * A stall can make all appends in flight uncertain, whatever the client does. So a trial is repeated if it has missed
+     * a bound and has also measured a stall.
+     */
     @Test
     void appendsWhoseTimeIsUpWereNeverSent() throws Exception {
-        try (QuorumLogClient client = QuorumLogClient.builder()
-                .servers(line.address())
-                .timeout(TIMEOUT)
-                .build()) {
-            long startNs = System.nanoTime();
-            List<CompletableFuture<Long>> appends = appendAll(client);
+        Trial trial = runTrial();
+        for (int i = 1; i < MAX_TRIALS && trial.hasStalled() && !trial.isWithinBounds(); i++) {
+            trial = runTrial();
+        }
 
+        assertTrue(trial.isWithinBounds(), trial::toString);
+    }
+
+    /** How the appends have ended. The gap is the longest time in which none of them did. */
+    private record Trial(long tookMs, long longestGapMs, long acknowledged, long uncertain) {
+        boolean hasStalled() {
+            return longestGapMs > STALL_MS;
+        }
+
+        boolean isWithinBounds() {
+            return tookMs < TIMEOUT.toMillis() + 1000
+                    && acknowledged > 0
+                    && acknowledged < COUNT
+                    && uncertain <= COUNT / 20;
+        }
+    }
+
+    private static Trial runTrial() throws Exception {
+        try (FakeNode fresh = new FakeNode();
+                SlowLine slow = new SlowLine(fresh.address(), BYTES_PER_S);
+                QuorumLogClient client = QuorumLogClient.builder()
+                        .servers(slow.address())
+                        .timeout(TIMEOUT)
+                        .build()) {
+            long startNs = System.nanoTime();
+            long lastNs = startNs;
+            long longestGapNs = 0;
             long acknowledged = 0;
             long uncertain = 0;
-            for (CompletableFuture<Long> append : appends) {
+            for (CompletableFuture<Long> append : appendAll(client)) {
                 try {
                     append.get(30, TimeUnit.SECONDS);
                     acknowledged++;
                 } catch (ExecutionException e) {
                     uncertain += e.getCause() instanceof UncertainException ? 1 : 0;
                 }
+                long nowNs = System.nanoTime();
+                longestGapNs = Math.max(longestGapNs, nowNs - lastNs);
+                lastNs = nowNs;
             }
 
-            long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            assertTrue(tookMs < TIMEOUT.toMillis() + 1000, "calls end in time, not after " + tookMs + " ms");
-            assertTrue(acknowledged > 0 && acknowledged < COUNT, acknowledged + " were acknowledged");
-            assertTrue(uncertain <= COUNT / 20, uncertain + " are uncertain");
-            assertTrue(node.log().size() >= acknowledged);
-            assertTrue(node.log().size() <= acknowledged + uncertain, "what was said to be unsent is not in the log");
+            assertTrue(fresh.log().size() >= acknowledged);
+            assertTrue(fresh.log().size() <= acknowledged + uncertain, "what was said to be unsent is not in the log");
+            return new Trial(
+                    TimeUnit.NANOSECONDS.toMillis(lastNs - startNs),
+                    TimeUnit.NANOSECONDS.toMillis(longestGapNs),
+                    acknowledged,
+                    uncertain);
         }
     }
 
