@@ -7,6 +7,7 @@ import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
-    private static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LeaderFinder finder;
     private final CallTime callTime;
@@ -63,7 +64,7 @@ final class NodeCalls implements AutoCloseable {
         CallTime time = callTime.begin(0);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
         do {
-            List<Reply> replies = exchangeOnce(liveLeader(time), frames, time);
+            List<Reply> replies = exchangeOnce(liveLeader(time, rounds), frames, time);
             rounds.answered();
             // A refused request is repeated only if no later one can have taken effect, so that the order holds.
             while (!replies.isEmpty() && mustBeRepeated(replies.get(replies.size() - 1))) {
@@ -77,15 +78,31 @@ final class NodeCalls implements AutoCloseable {
     }
 
     /** A leader that has just answered. On an idle connection to a dead one, the outcome would be needlessly unknown. */
-    private NodeConnection liveLeader(CallTime time) {
+    private NodeConnection liveLeader(CallTime time, LeaderFinder.Rounds rounds) {
         NodeConnection connection = pooledLeader(true);
-        if (connection != null && System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS) {
+        if (connection != null
+                && (System.nanoTime() - connection.lastHeardNs() < JUST_HEARD_NS || stillLeads(connection, rounds))) {
             return connection;
         }
-        if (connection != null) {
-            connection.close();
-        }
         return finder.connectToLeader(time);
+    }
+
+    /** Asks the node as a new connection would. Closes the connection unless the result is true. */
+    private boolean stillLeads(NodeConnection connection, LeaderFinder.Rounds rounds) {
+        boolean leads = false;
+        try {
+            finder.greet(connection, rounds.attemptDeadlineNs());
+            leads = "leader".equals(connection.status().get("role")) && finder.isOfThisCluster(connection);
+        } catch (SocketTimeoutException e) {
+            finder.failed(connection.address(), e, rounds);
+        } catch (IOException e) {
+            // Only this connection may be broken or logged out, so the node is not suspect.
+        } finally {
+            if (!leads) {
+                connection.close();
+            }
+        }
+        return leads;
     }
 
     private List<Reply> exchangeOnce(NodeConnection connection, List<byte[]> frames, CallTime time) {
