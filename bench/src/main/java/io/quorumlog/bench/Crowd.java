@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.agrona.CloseHelper;
 
 /** Many connections that each send one command. One thread reads whatever comes for them, and only counts it. */
@@ -31,11 +32,16 @@ final class Crowd implements AutoCloseable {
 
     /** Returns when each connection has its first reply. */
     Crowd(final InetSocketAddress server, final int size, final String command) throws IOException {
+        this(server, size, unused -> command);
+    }
+
+    /** The same with a command for each connection's number. */
+    Crowd(final InetSocketAddress server, final int size, final IntFunction<String> commands) throws IOException {
         try {
             for (int i = 0; i < size; i++) {
                 final Reader reader = new Reader(SocketChannel.open(server), new AtomicLong());
                 readers.add(reader);
-                reader.channel.write(StandardCharsets.US_ASCII.encode(command + "\r\n"));
+                reader.channel.write(StandardCharsets.US_ASCII.encode(commands.apply(i) + "\r\n"));
                 reader.channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, reader);
             }
             final Thread thread = new Thread(this::readAll, "crowd");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands catch-up, clients, paired, report, streams and tail really run, if only for a moment, and leave nothing behind. */
+/** The commands catch-up, clients, groups, paired, report, streams and tail really run, if only briefly, and leave nothing behind. */
 @Tag("slow")
 final class BenchProgramsIT extends BenchScript {
     /** It comes with redis-cli, and is the server under another name. */
@@ -101,6 +101,21 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(outcome.output().matches("(?s).*/ APPEND: \\d.*/ redis-server: \\d.*"), outcome.output());
+        assertEquals(List.of(), left(), outcome.output());
+    }
+
+    @Test
+    @Tag("faults")
+    void consumerGroupsAreMeasuredInRatios(@TempDir final Path programs) throws IOException {
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
+
+        final Outcome outcome = run(
+                "groups", "--redis=" + server, "--rows=100,delay,blocked", "--rounds=2", "--seconds=0.01", "--warm-up=0");
+
+        assertEquals(0, outcome.status(), outcome.output());
+        assertTrue(
+                outcome.output().matches("(?s).*/ redis-server: \\d.*of APPEND: \\d.*/ without them: \\d.*"),
+                outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 
