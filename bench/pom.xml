@@ -21,6 +21,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.quorumlog</groupId>
       <artifactId>quorumlog-codec</artifactId>
     </dependency>

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.BufferedInputStream;
@@ -12,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /** A connection that pipelines any commands, and discards the replies as they arrive, however large they are. */
+@NullMarked
 final class BlockingPipe implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int TIMEOUT_MS = 60_000;

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.client.internal.Access;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A connection to quorumlog or Redis that works with one stream and its consumer group. An error reply is an exception. */
+@NullMarked
 final class GroupClient implements AutoCloseable {
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /** A thousand consumers, each of its own empty stream, that are either all blocked or not connected. */
+@NullMarked
 final class GroupCrowd implements AutoCloseable {
     private static final int CONSUMERS = 1000;
     private static final long PAUSE_MS = 5;

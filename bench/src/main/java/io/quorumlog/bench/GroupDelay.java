@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 
 /** Times one message at a time, from sending its XADD until a blocked consumer has it, and for comparison a plain APPEND. */
+@NullMarked
 final class GroupDelay implements AutoCloseable {
     private static final String STREAM = "delay";
     private static final byte[] APPEND = Requests.of("APPEND", StreamLoad.PAYLOAD);

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * A producer and four consumers of one group. The producer waits for the replies to each pipeline. A consumer reads up to
  * 100 messages, acknowledges them with one XACK, and waits for that reply. A turn lasts until all its messages are acknowledged.
  */
+@NullMarked
 final class GroupFlow implements AutoCloseable {
     static final String HEADER = "messages/s   CPU ns per message: clients, leader, followers";
 

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Spec;
                     + " and acknowledged. Prints ratios with their 95%% confidence interval."
         },
         sortOptions = false)
+@NullMarked
 final class GroupsMain implements Callable<Integer> {
     private static final int MEMBERS = 3;
     private static final List<String> ROWS = List.of("1000", "100", "delay", "blocked");
@@ -59,6 +61,7 @@ final class GroupsMain implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "print this help")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Spec
@@ -66,6 +69,7 @@ final class GroupsMain implements Callable<Integer> {
 
     private boolean isFirstRow = true;
 
+    @SuppressWarnings("NullAway.Init") // picocli sets the fields
     private GroupsMain() {}
 
     /** Runs it and ends the process: 0, 1 if it failed, 2 for wrong arguments. */

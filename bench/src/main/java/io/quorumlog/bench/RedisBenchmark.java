@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One load that {@code redis-benchmark} sends to one system, turn by turn, with its rates and the servers' CPU time. */
+@NullMarked
 final class RedisBenchmark {
     static final String HEADER = "requests/s   CPU ns per request: leader  follower";
 

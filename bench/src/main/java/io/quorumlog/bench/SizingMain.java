@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
                     + " the latency of XRANGE. Then reads a rare stream in a large log, with nothing in the page cache."
         },
         sortOptions = false)
+@NullMarked
 final class SizingMain implements Callable<Integer> {
     private static final String VALUE = "v".repeat(100);
     private static final int PIPELINE = 4000;
@@ -48,11 +50,13 @@ final class SizingMain implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "print this help")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Spec
     private CommandSpec spec;
 
+    @SuppressWarnings("NullAway.Init") // picocli sets the fields
     private SizingMain() {}
 
     /** Runs it and ends the process: 0, 1 if it failed, 2 for wrong arguments. */

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param messages how many the stream {@link #FILLED} has beforehand, with the IDs from 1 on
  * @param isComparedWithAppend whether APPEND also takes turns, with the same options
  */
+@NullMarked
 record StreamLoad(
         String name, String title, String options, String command, int messages, boolean isComparedWithAppend) {
     static final String PAYLOAD = "x".repeat(Contender.PAYLOAD_BYTES);

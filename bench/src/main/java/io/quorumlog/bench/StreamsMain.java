@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Spec;
                     + " confidence interval."
         },
         sortOptions = false)
+@NullMarked
 final class StreamsMain implements Callable<Integer> {
     private static final int MEMBERS = 3;
     private static final int FILL_PIPELINE = 1000;
@@ -57,12 +60,13 @@ final class StreamsMain implements Callable<Integer> {
     private String redisProgram;
 
     @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
-    private Path clone;
+    private @Nullable Path clone;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "print this help")
+    @SuppressWarnings("UnusedVariable") // picocli reads it
     private boolean help;
 
     @Spec
@@ -70,6 +74,7 @@ final class StreamsMain implements Callable<Integer> {
 
     private boolean isFirstRow = true;
 
+    @SuppressWarnings("NullAway.Init") // picocli sets the fields
     private StreamsMain() {}
 
     /** Runs it and ends the process: 0, 1 if it failed, 2 for wrong arguments. */
@@ -101,9 +106,9 @@ final class StreamsMain implements Callable<Integer> {
         return 0;
     }
 
-    /** Fills and warms the systems, and returns their loads, ours first. {@code other} and {@code redis} may be null. */
+    /** Fills and warms the systems, and returns their loads, ours first. */
     private List<RedisBenchmark> prepare(
-            final StreamLoad load, final LocalCluster own, final LocalCluster other, final RedisContender redis)
+            final StreamLoad load, final LocalCluster own, final @Nullable LocalCluster other, final @Nullable RedisContender redis)
             throws IOException, InterruptedException {
         final String arguments = load.options() + " " + load.command();
         final List<RedisBenchmark> loads = new ArrayList<>();

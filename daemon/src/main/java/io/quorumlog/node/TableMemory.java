@@ -1,5 +1,6 @@
 package io.quorumlog.node;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.net.io.NetMemory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.node.config.NodeConfig;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
  *
  * <p>{@code table-bytes} only makes a leader refuse commands. A follower holds whatever its leader logs, while it has the memory.
  */
+@NullMarked
 final class TableMemory {
     /** Thrown if the log's table does not fit. The node stops. */
     static final class ExhaustedException extends RuntimeException {

@@ -18,7 +18,7 @@ import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -425,7 +425,7 @@ class CleanerTest {
         final int[] files = member.stream.fileNumbers();
         member.restartCutOff(RecordStream.position(files[files.length / 2], FILE_BYTES / 2));
 
-        final SortedSet<Long> onDisk = new TreeSet<>();
+        final NavigableSet<Long> onDisk = new TreeSet<>();
         for (final EntryCursor cursor = new EntryCursor(member.log.baseIndex() + 1);
                 cursor.index() <= member.log.lastIndex(); ) {
             final LogRecord entry = member.log.reader().next(cursor);

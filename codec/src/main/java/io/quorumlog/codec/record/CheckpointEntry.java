@@ -1,5 +1,6 @@
 package io.quorumlog.codec.record;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import org.agrona.DirectBuffer;
@@ -12,6 +13,7 @@ import org.agrona.MutableDirectBuffer;
  * to a live entry below {@code neededFrom}, which is left out if it equals {@code start}, as it always does below
  * {@link Level#STREAMS}.
  */
+@NullMarked
 public final class CheckpointEntry {
     public static final int MAX_LENGTH = 2 * Long.BYTES;
 

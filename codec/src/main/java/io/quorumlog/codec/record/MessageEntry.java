@@ -1,5 +1,6 @@
 package io.quorumlog.codec.record;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import org.agrona.DirectBuffer;
@@ -14,6 +15,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * The fields are a RESP array of bulk strings, so that a reply can copy them in pieces of any size.
  */
+@NullMarked
 public final class MessageEntry {
     public static final int MAX_NAME_LENGTH = 256;
 

@@ -1,5 +1,6 @@
 package io.quorumlog.codec.server;
 
+import org.jspecify.annotations.NullMarked;
 import static io.quorumlog.codec.server.RespLimits.MAX_STREAM_ARGUMENTS;
 
 import org.agrona.DirectBuffer;
@@ -8,6 +9,7 @@ import org.agrona.DirectBuffer;
  * Locates the arguments after the first {@link RespLimits#MAX_ARGUMENTS} of an array. It stores the place of only a few, and
  * finds the others by reading the headers again, so that a long request needs hardly any memory beside its bytes.
  */
+@NullMarked
 final class LaterArguments {
     private static final int STRIDE = 32;
     private static final int CR_LF_LENGTH = 2;

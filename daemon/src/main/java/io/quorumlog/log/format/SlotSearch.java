@@ -1,5 +1,6 @@
 package io.quorumlog.log.format;
 
+import org.jspecify.annotations.NullMarked;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
@@ -9,6 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Searches the slots of a closed file's {@link FileIndexRecord} on disk. The record of a full file has about 200 KiB, and a
  * search reads only a few small parts of it. The caller verifies the entry that a slot points to.
  */
+@NullMarked
 public final class SlotSearch {
     /** The first step away from the estimated slot: a quarter of a disk page. */
     private static final int FIRST_STEP = 128;

@@ -1,5 +1,6 @@
 package io.quorumlog.node.offline;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The part of {@code --verify} that counts and checks streams. */
+@NullMarked
 public final class StreamSurvey {
     /** The audit keeps one bit per entry, and must leave room for the table. */
     private static final long MAX_ENTRIES =

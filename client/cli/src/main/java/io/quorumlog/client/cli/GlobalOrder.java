@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** Runs read and tail with {@code all}: plain entries and the messages of all streams, in the order of the log. */
+@NullMarked
 final class GlobalOrder {
     static final String ALL = "all";
 

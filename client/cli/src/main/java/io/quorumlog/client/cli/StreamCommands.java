@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.GroupReader;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Lists streams and their consumer groups, and prints ranges of their messages. */
+@NullMarked
 final class StreamCommands {
     private final QuorumLogClient client;
     private final ReplyPrinter printer;
@@ -116,8 +118,11 @@ final class StreamCommands {
 
     private static void printLast(StreamReader stream, long last, long count, Consumer<Message> print) {
         StreamInfo info = stream.info();
-        StreamReader.Suffix suffix = info == null ? null : stream.last(last, info.lastId());
-        if (suffix != null && suffix.length() > 0) {
+        if (info == null) {
+            return;
+        }
+        StreamReader.Suffix suffix = stream.last(last, info.lastId());
+        if (suffix.length() > 0) {
             stream.forward("(" + suffix.after(), info.lastId().toString(), count, print);
         }
     }

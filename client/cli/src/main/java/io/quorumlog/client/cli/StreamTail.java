@@ -1,5 +1,7 @@
 package io.quorumlog.client.cli;
 
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
@@ -15,23 +17,24 @@ import java.util.function.BooleanSupplier;
  * causes neither gaps nor repeats. XREAD silently skips removed messages, so it also counts what it gets, and compares that
  * with the number that the stream has had.
  */
+@NullMarked
 final class StreamTail {
     /** Well below the silence after which the client tries another node. */
     static final long BLOCK_MS = 250;
 
     private final StreamReader stream;
     private final ReplyPrinter printer;
-    private final ErrorLines skips; // or null
+    private final @Nullable ErrorLines skips;
 
-    private MessageId printAfter;
-    private MessageId position;
+    private MessageId printAfter = MessageId.ZERO;
+    private MessageId position = MessageId.ZERO;
 
     // Of all messages ever added, those up to countAfter and those received after it.
     private long accounted;
-    private MessageId countAfter;
+    private MessageId countAfter = MessageId.ZERO;
 
     /** @param skips is told of messages that were removed before they were read; null: they end the tail. */
-    StreamTail(StreamReader stream, ReplyPrinter printer, ErrorLines skips) {
+    StreamTail(StreamReader stream, ReplyPrinter printer, @Nullable ErrorLines skips) {
         this.stream = stream;
         this.printer = printer;
         this.skips = skips;
@@ -79,7 +82,7 @@ final class StreamTail {
         } else if (option != null) {
             printAfter = new MessageId(Math.max(0, option.time().toEpochMilli()), 0).previous();
         } else {
-            printAfter = isAtEnd ? info.lastId() : given;
+            printAfter = given == null ? info.lastId() : given;
         }
         if (printAfter.equals(MessageId.ZERO)) {
             countAfter = MessageId.ZERO;

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli;
 
+import org.jspecify.annotations.NullMarked;
 import java.util.ArrayList;
 import java.nio.charset.StandardCharsets;
 import io.quorumlog.client.QuorumLogClient;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Sends commands that change streams. They are not idempotent, so an uncertain outcome is reported, not retried. */
+@NullMarked
 final class StreamWrites {
     static final String XADD = "xadd";
 

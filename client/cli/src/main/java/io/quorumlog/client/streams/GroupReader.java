@@ -17,15 +17,15 @@ public final class GroupReader {
     private final QuorumLogClient client;
     private final byte[] stream;
 
-    /** @param lag the number of messages that the group has yet to receive. */
+    /** A group. Its lag is the number of messages that it has yet to receive. */
     @SuppressWarnings("ArrayRecordComponent") // Names are binary, and records are never compared.
     public record Group(byte[] name, long consumers, long pending, long lag, MessageId lastDeliveredId) {}
 
-    /** @param idleMs the time since its last request. */
+    /** A consumer, which is idle since its last request. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Consumer(byte[] name, long pending, long idleMs) {}
 
-    /** @param idleMs the time since its last delivery. */
+    /** A pending message, which is idle since its last delivery. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Pending(MessageId id, byte[] consumer, long idleMs, long deliveries) {}
 

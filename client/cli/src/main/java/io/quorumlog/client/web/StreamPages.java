@@ -1,5 +1,7 @@
 package io.quorumlog.client.web;
 
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Serves pages of streams, and of a stream's groups and messages. The work and the size of each page are bounded. */
+@NullMarked
 final class StreamPages {
     /** Streams, groups or messages per page. */
     static final int LENGTH = 10;
@@ -103,7 +106,7 @@ final class StreamPages {
         });
     }
 
-    private static void write(JsonGenerator json, GroupReader.Group group, GroupReader.Pending oldest)
+    private static void write(JsonGenerator json, GroupReader.Group group, GroupReader.@Nullable Pending oldest)
             throws IOException {
         json.writeStartObject();
         json.writeFieldName("name");

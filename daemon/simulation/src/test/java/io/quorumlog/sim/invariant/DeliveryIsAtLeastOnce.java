@@ -1,5 +1,6 @@
 package io.quorumlog.sim.invariant;
 
+import java.util.Arrays;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
     private final TableIsReplay tables;
     private final StreamsAreLinearizable streams;
     private final List<State> states =
-            new ArrayList<>(List.of(new State(ObservedGroup.of(new TreeMap<>()), List.of())));
+            new ArrayList<>(List.of(new State(ObservedGroup.of(new TreeMap<>(Arrays::compareUnsigned)), List.of())));
 
     /** The IDs that a client has sent in an XACK. */
     private final Set<String> acknowledged = new HashSet<>();

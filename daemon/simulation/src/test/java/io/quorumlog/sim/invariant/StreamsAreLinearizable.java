@@ -74,7 +74,7 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         changes.remove(change);
     }
 
-    /** @param hasEffect false if the reply is 0 */
+    /** Checks the reply to a change, which has no effect if the reply is 0. */
     public void onChangeAnswered(final StreamChange change, final boolean hasEffect) {
         changes.remove(change);
         final boolean isTrue = hasEffect

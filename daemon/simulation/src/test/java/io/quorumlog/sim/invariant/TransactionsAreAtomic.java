@@ -38,7 +38,7 @@ public final class TransactionsAreAtomic extends SimulationInvariant {
         values.forEach(value -> transactionsByValue.put(value, values));
     }
 
-    /** @param values of the newest message of each stream that every transaction adds to, as one read has seen them */
+    /** Checks what one read has seen: the newest value of each stream that every transaction adds to. */
     public void checkNewest(final List<String> values) {
         final List<String> transaction = transactionsByValue.get(values.get(0));
         if (!transaction.containsAll(values)) {
