@@ -1,6 +1,5 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.BufferedInputStream;
@@ -11,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import org.jspecify.annotations.NullMarked;
 
 /** A connection that pipelines any commands, and discards the replies as they arrive, however large they are. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.client.internal.Access;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /** A connection to quorumlog or Redis that works with one stream and its consumer group. An error reply is an exception. */
 @NullMarked
@@ -40,7 +40,8 @@ final class GroupClient implements AutoCloseable {
 
     /** @param blockMs 0 for no limit */
     static String readCommand(final String stream, final String consumer, final int blockMs) {
-        return "XREADGROUP GROUP " + GROUP + " " + consumer + " COUNT 100 BLOCK " + blockMs + " STREAMS " + stream + " >";
+        return "XREADGROUP GROUP " + GROUP + " " + consumer + " COUNT 100 BLOCK " + blockMs + " STREAMS " + stream
+                + " >";
     }
 
     byte[] readRequest(final String consumer, final int blockMs) {

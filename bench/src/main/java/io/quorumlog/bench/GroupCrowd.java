@@ -1,11 +1,11 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /** A thousand consumers, each of its own empty stream, that are either all blocked or not connected. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A producer and four consumers of one group. The producer waits for the replies to each pipeline. A consumer reads up to
@@ -126,7 +126,8 @@ final class GroupFlow implements AutoCloseable {
 
     /** The columns of {@link #HEADER}. */
     String text() {
-        final StringBuilder text = new StringBuilder(String.format(Locale.ROOT, "%,10.0f %21s", Slices.mean(rates), ""));
+        final StringBuilder text =
+                new StringBuilder(String.format(Locale.ROOT, "%,10.0f %21s", Slices.mean(rates), ""));
         for (final long ns : cpuNs) {
             text.append(String.format(Locale.ROOT, " %,7d", ns / messages));
         }

@@ -1,6 +1,5 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -54,7 +54,11 @@ final class GroupsMain implements Callable<Integer> {
             description = "seconds for the JVMs to compile; later rows get a quarter of it; default: 40")
     private double warmUpSeconds;
 
-    @Option(names = "--redis", paramLabel = "PROGRAM", defaultValue = "redis-server", description = "default: redis-server")
+    @Option(
+            names = "--redis",
+            paramLabel = "PROGRAM",
+            defaultValue = "redis-server",
+            description = "default: redis-server")
     private String redisProgram;
 
     @Option(

@@ -1,7 +1,7 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.NullMarked;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A row of {@code scripts/bench streams}.

@@ -1,7 +1,5 @@
 package io.quorumlog.bench;
 
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -108,7 +108,10 @@ final class StreamsMain implements Callable<Integer> {
 
     /** Fills and warms the systems, and returns their loads, ours first. */
     private List<RedisBenchmark> prepare(
-            final StreamLoad load, final LocalCluster own, final @Nullable LocalCluster other, final @Nullable RedisContender redis)
+            final StreamLoad load,
+            final LocalCluster own,
+            final @Nullable LocalCluster other,
+            final @Nullable RedisContender redis)
             throws IOException, InterruptedException {
         final String arguments = load.options() + " " + load.command();
         final List<RedisBenchmark> loads = new ArrayList<>();

@@ -110,7 +110,12 @@ final class BenchProgramsIT extends BenchScript {
         final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
 
         final Outcome outcome = run(
-                "groups", "--redis=" + server, "--rows=100,delay,blocked", "--rounds=2", "--seconds=0.01", "--warm-up=0");
+                "groups",
+                "--redis=" + server,
+                "--rows=100,delay,blocked",
+                "--rounds=2",
+                "--seconds=0.01",
+                "--warm-up=0");
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(

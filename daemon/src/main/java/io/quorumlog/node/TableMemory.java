@@ -1,11 +1,11 @@
 package io.quorumlog.node;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.net.io.NetMemory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.table.TableLimits;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Shares the memory beside the heap between the replicated table and the socket buffers. Nothing is set aside for the table.

@@ -110,7 +110,8 @@ public final class StreamReader {
             final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
             input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
             cached.pointers.clear().addEncoded(input);
-            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a change.
+            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a
+            // change.
             nodesOfChange += cached.change == changes && cached.evictedIndex == index ? 0 : 1;
             cached.evictedIndex = cached.index;
             cached.change = changes;

@@ -69,7 +69,8 @@ class GroupCommandsTest {
     void subcommandsReplyAsFrameworksExpect() {
         member.ask(adds("s", 1, 2));
         assertEquals(
-                "+OK :1 :0", member.ask("XGROUP SETID s g 1", "XGROUP CREATECONSUMER s g a", "XGROUP CREATECONSUMER s g a"));
+                "+OK :1 :0",
+                member.ask("XGROUP SETID s g 1", "XGROUP CREATECONSUMER s g a", "XGROUP CREATECONSUMER s g a"));
         assertEquals(List.of(2), ids(member.ask(READ)));
         assertEquals(":1 :1 :0", member.ask("XGROUP DELCONSUMER s g a", "XGROUP DESTROY s g", "XGROUP DESTROY s g"));
         for (final String request : List.of("XGROUP SETID s g 0", "XGROUP DELCONSUMER s g a", "XINFO CONSUMERS s g")) {

@@ -146,7 +146,8 @@ class LagSurveyTest {
         final Member first = cluster.leader(cluster.members);
         first.ask("XADD s 1 f v", "XGROUP CREATE s g 0");
         cluster.await("a pass", () -> first.replica.figures().groups() != null);
-        cluster.except(first).forEach(other -> assertNull(other.replica.figures().groups()));
+        cluster.except(first)
+                .forEach(other -> assertNull(other.replica.figures().groups()));
 
         cluster.cutOff(first);
         final Member second = cluster.leader(cluster.except(first));

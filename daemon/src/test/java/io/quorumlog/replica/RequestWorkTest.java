@@ -43,8 +43,7 @@ class RequestWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"XINFO STREAM s FULL COUNT 1", "XREADGROUP GROUP g z STREAMS s 0", "XPENDING s g - + 1 z"})
+    @ValueSource(strings = {"XINFO STREAM s FULL COUNT 1", "XREADGROUP GROUP g z STREAMS s 0", "XPENDING s g - + 1 z"})
     void transactionThatSearchesTooMuchIsAborted(final String search) {
         deliverSingly();
         assertTrue(exec(member.client, times(100, search)).startsWith("*100 "));
@@ -76,13 +75,15 @@ class RequestWorkTest {
                 "ERR the request would search too many pending messages",
                 "XREADGROUP GROUP g z STREAMS" + " s".repeat(1000) + " 0".repeat(1000));
         // This consumer has no history until the request has delivered to it.
-        final String reply = member.ask("XREADGROUP GROUP g new STREAMS s" + " s".repeat(999) + " >" + " 0".repeat(999));
+        final String reply =
+                member.ask("XREADGROUP GROUP g new STREAMS s" + " s".repeat(999) + " >" + " 0".repeat(999));
         assertEquals(RUNS + 2, ids(reply).get(1));
         assertTrue(steps() - before < 2_000_000);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"XPENDING s g - + 1 z", "XREADGROUP GROUP g z STREAMS s 0", "MULTI;XPENDING s g - + 1 z;EXEC"})
+    @ValueSource(
+            strings = {"XPENDING s g - + 1 z", "XREADGROUP GROUP g z STREAMS s 0", "MULTI;XPENDING s g - + 1 z;EXEC"})
     void searchesOfManyClientsAreSpreadOverIterations(final String requests) {
         deliverSingly();
         final List<ReplicaClient> clients =
@@ -123,7 +124,12 @@ class RequestWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID", "XREADGROUP GROUP g c STREAMS s 0", "XREADGROUP GROUP h c STREAMS s >"})
+    @ValueSource(
+            strings = {
+                "XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID",
+                "XREADGROUP GROUP g c STREAMS s 0",
+                "XREADGROUP GROUP h c STREAMS s >"
+            })
     void commandEndsEarlyIfItsNodesDoNotFitTheCache(final String command) {
         member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 2, 32));
         member.ask(adds("s", 1, 2000));

@@ -22,13 +22,15 @@ import org.junit.jupiter.api.Test;
 
 /** What idle watches and open transactions hold is not taken from other clients. */
 class TransactionMemoryTest {
-    private static final String WATCH_LONG_NAMES =
-            IntStream.range(0, 1024).mapToObj(i -> " " + "n".repeat(250) + i).collect(Collectors.joining("", "WATCH", ""));
+    private static final String WATCH_LONG_NAMES = IntStream.range(0, 1024)
+            .mapToObj(i -> " " + "n".repeat(250) + i)
+            .collect(Collectors.joining("", "WATCH", ""));
 
     private final SingleMember member = new SingleMember(4 << 20, TableLimits.DEFAULT);
 
     private void watchUntilRefused() {
-        IntStream.range(0, 4).forEach(unused -> assertEquals("+OK", member.connect().ask(WATCH_LONG_NAMES)));
+        IntStream.range(0, 4)
+                .forEach(unused -> assertEquals("+OK", member.connect().ask(WATCH_LONG_NAMES)));
         assertTrue(member.connect().ask(WATCH_LONG_NAMES).startsWith("-OOM"));
     }
 

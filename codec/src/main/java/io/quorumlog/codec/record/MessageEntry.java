@@ -1,10 +1,10 @@
 package io.quorumlog.codec.record;
 
-import org.jspecify.annotations.NullMarked;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The layout of a {@link RecordKind#MESSAGE} entry. All numbers are little-endian.

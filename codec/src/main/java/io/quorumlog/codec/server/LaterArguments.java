@@ -1,9 +1,9 @@
 package io.quorumlog.codec.server;
 
-import org.jspecify.annotations.NullMarked;
 import static io.quorumlog.codec.server.RespLimits.MAX_STREAM_ARGUMENTS;
 
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Locates the arguments after the first {@link RespLimits#MAX_ARGUMENTS} of an array. It stores the place of only a few, and

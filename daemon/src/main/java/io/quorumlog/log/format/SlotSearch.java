@@ -1,10 +1,10 @@
 package io.quorumlog.log.format;
 
-import org.jspecify.annotations.NullMarked;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.LogRecord;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Searches the slots of a closed file's {@link FileIndexRecord} on disk. The record of a full file has about 200 KiB, and a

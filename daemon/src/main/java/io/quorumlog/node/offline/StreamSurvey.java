@@ -1,6 +1,5 @@
 package io.quorumlog.node.offline;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /** The part of {@code --verify} that counts and checks streams. */
 @NullMarked

@@ -1,6 +1,5 @@
 package io.quorumlog.languages;
 
-import java.util.stream.IntStream;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.Version;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The programs on {@code docs/develop/languages.md}, and the one in README, as a reader copies them, but for the nodes' ports. */
 final class LanguagesPage {
@@ -103,7 +103,8 @@ final class LanguagesPage {
                 .collect(Collectors.joining("|"));
         return Pattern.compile(ports)
                 .matcher(program)
-                .replaceAll(port -> Integer.toString(cluster.clientPort(Integer.parseInt(port.group()) - FIRST_PORT + 1)))
+                .replaceAll(
+                        port -> Integer.toString(cluster.clientPort(Integer.parseInt(port.group()) - FIRST_PORT + 1)))
                 .replace("scripts/client", "scripts/client --servers " + cluster.servers());
     }
 }

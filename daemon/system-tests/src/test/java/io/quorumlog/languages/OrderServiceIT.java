@@ -23,7 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The order service of {@code docs/develop/streams.md} applies each order once, although its consumers and the leader are killed. */
 @Tag("slow")
 final class OrderServiceIT {
-    private static final Pattern EXAMPLE = Pattern.compile("(?ms)^## Example: an order service$.*?^```python\n(.*?)^```$");
+    private static final Pattern EXAMPLE =
+            Pattern.compile("(?ms)^## Example: an order service$.*?^```python\n(.*?)^```$");
     private static final Pattern PORT = Pattern.compile("\\b650([012])\\b");
     private static final String PYTHON = Library.installed("conda/bin/python").toString();
 
@@ -70,7 +71,8 @@ final class OrderServiceIT {
             }
             // The consumers may have finished before the kill, so give them work that needs the new leader.
             placeAll(201, 210);
-            awaitBothGroups("acknowledge everything", group -> field(group, "lag") == 0 && field(group, "pending") == 0);
+            awaitBothGroups(
+                    "acknowledge everything", group -> field(group, "lag") == 0 && field(group, "pending") == 0);
         });
 
         assertLedger("billing.db", 210, order -> "customer-" + order + " " + order);

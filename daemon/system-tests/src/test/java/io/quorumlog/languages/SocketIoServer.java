@@ -51,7 +51,8 @@ record SocketIoServer(String name, RunningProgram program) implements AutoClosea
         final int sent = numbers(sender.program.lines(), "sent ").size();
         program.awaitLines(
                 "broadcast of " + sender.name + " after number " + sent,
-                lines -> numbers(lines, "received " + sender.name + " ").stream().anyMatch(number -> number > sent));
+                lines ->
+                        numbers(lines, "received " + sender.name + " ").stream().anyMatch(number -> number > sent));
     }
 
     /** From its first broadcast to its last, the client got exactly those that the stream has, in the same order. */

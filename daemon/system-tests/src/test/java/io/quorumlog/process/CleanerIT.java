@@ -97,7 +97,11 @@ final class CleanerIT {
     private static byte[] encode(final String... words) {
         final StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
         for (final String word : words) {
-            request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+            request.append('$')
+                    .append(word.length())
+                    .append("\r\n")
+                    .append(word)
+                    .append("\r\n");
         }
         return request.toString().getBytes(US_ASCII);
     }

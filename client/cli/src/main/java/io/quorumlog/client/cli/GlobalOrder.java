@@ -1,6 +1,5 @@
 package io.quorumlog.client.cli;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /** Runs read and tail with {@code all}: plain entries and the messages of all streams, in the order of the log. */
 @NullMarked

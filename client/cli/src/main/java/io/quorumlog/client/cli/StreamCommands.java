@@ -1,6 +1,5 @@
 package io.quorumlog.client.cli;
 
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.GroupReader;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /** Lists streams and their consumer groups, and prints ranges of their messages. */
 @NullMarked

@@ -1,7 +1,5 @@
 package io.quorumlog.client.cli;
 
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
@@ -11,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a stream's messages as they are added. It always asks for those after the last ID that it got, so a failover

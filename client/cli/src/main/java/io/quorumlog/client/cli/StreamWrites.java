@@ -1,14 +1,14 @@
 package io.quorumlog.client.cli;
 
-import org.jspecify.annotations.NullMarked;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** Sends commands that change streams. They are not idempotent, so an uncertain outcome is reported, not retried. */
 @NullMarked

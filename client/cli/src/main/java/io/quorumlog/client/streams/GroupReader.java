@@ -66,7 +66,8 @@ public final class GroupReader {
             return null;
         }
         Reply reply = client.command(word("XPENDING"), stream, group.name(), word("-"), word("+"), word("1"));
-        boolean isGone = reply instanceof Reply.Failure failure && failure.text().startsWith("NOGROUP");
+        boolean isGone =
+                reply instanceof Reply.Failure failure && failure.text().startsWith("NOGROUP");
         if (isGone || array(reply, 0).isEmpty()) {
             return null;
         }

@@ -1,7 +1,5 @@
 package io.quorumlog.client.web;
 
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
@@ -24,6 +22,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Serves pages of streams, and of a stream's groups and messages. The work and the size of each page are bounded. */
 @NullMarked
@@ -78,7 +78,8 @@ final class StreamPages {
         }
         if (!groups.isEmpty()) {
             json.writeNumberField(
-                    "lag", groups.stream().mapToLong(GroupReader.Group::lag).max().orElseThrow());
+                    "lag",
+                    groups.stream().mapToLong(GroupReader.Group::lag).max().orElseThrow());
         }
     }
 

@@ -95,7 +95,10 @@ class StreamCommandsTest {
             return words.get(0).equals("xreadgroup");
         });
 
-        assertEquals(0, run("xreadgroup group block streams BLOCK 600 streams block >\n").status());
+        assertEquals(
+                0,
+                run("xreadgroup group block streams BLOCK 600 streams block >\n")
+                        .status());
         assertEquals(new Result(0, "s\t1-0\tf\tv\n", ""), run("xreadgroup group g c noack block 0 streams s >\n"));
         assertEquals(List.of("250", "250", "100", "250", "250"), times);
     }
@@ -133,7 +136,9 @@ class StreamCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"streams", "groups", "groups s", "consumers s g", "xadd s * f v", "xrange s", "xtail s", "xlen s"})
+    @ValueSource(
+            strings = {"streams", "groups", "groups s", "consumers s g", "xadd s * f v", "xrange s", "xtail s", "xlen s"
+            })
     void oldNodeIsNamedAsTheCause(String line) {
         Result result = run("", line.split(" ", -1));
 
@@ -174,15 +179,13 @@ class StreamCommandsTest {
                 new Result(0, "s\tg\t2\t3\t40\t9-0\t7-0\ta\\tb\t300000\t4\ns\tleft\t2\t1\t40\t9-0\t\t\t\t\n", ""),
                 run("", "groups"));
         assertEquals(new Result(0, "a\\tb\t3\t1500\n", ""), run("", "consumers", "s", "g"));
-        assertEquals(
-                """
+        assertEquals("""
                 {"stream":"s","group":"g","consumers":2,"pending":3,"lag":40,"last_delivered_id":"9-0",\
                 "oldest_pending":{"id":"7-0","consumer":"a\\tb","idle_ms":300000,"deliveries":4}}
                 {"stream":"s","group":"left","consumers":2,"pending":1,"lag":40,"last_delivered_id":"9-0",\
                 "oldest_pending":null}
                 {"consumer":"a\\tb","pending":3,"idle_ms":1500}
-                """,
-                run("groups s --json\nconsumers s g --json\n").output());
+                """, run("groups s --json\nconsumers s g --json\n").output());
         assertEquals(new Result(1, "", "client: there is no stream 'gone'; try streams\n"), run("", "groups", "gone"));
         assertEquals(1, run("", "groups", "s", "g").status());
         assertEquals(1, run("", "consumers", "s").status());

@@ -1,9 +1,9 @@
 package io.quorumlog.sim.invariant;
 
-import java.util.Arrays;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.sim.invariant.ObservedStream.Message;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
