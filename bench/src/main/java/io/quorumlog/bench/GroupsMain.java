@@ -100,10 +100,12 @@ final class GroupsMain implements Callable<Integer> {
                 GroupFlow other = new GroupFlow(target.address(), List.of(target.process()), pipeline)) {
             warmUp(own::takeTurn);
             alternate(own::takeTurn, other::takeTurn);
-            print("A producer with pipelines of %,d XADDs, and 4 consumers with COUNT 100", pipeline);
-            print("  %-12s %s", "", GroupFlow.HEADER);
-            print("  %-12s %s%n  %-12s %s", "quorumlog", own.text(), redis.name(), other.text());
-            print("  throughput of quorumlog / %s: %s", redis.name(), Slices.ratio(own.rates(), other.rates()));
+            System.out.printf(
+                    Locale.ROOT, "A producer with pipelines of %,d XADDs, and 4 consumers with COUNT 100%n", pipeline);
+            System.out.printf("  %-12s %s%n", "", GroupFlow.HEADER);
+            System.out.printf("  %-12s %s%n  %-12s %s%n", "quorumlog", own.text(), redis.name(), other.text());
+            System.out.printf(
+                    "  throughput of quorumlog / %s: %s%n", redis.name(), Slices.ratio(own.rates(), other.rates()));
         }
     }
 
@@ -113,12 +115,13 @@ final class GroupsMain implements Callable<Integer> {
                 GroupDelay other = new GroupDelay(redis.prepare().address())) {
             warmUp(own::deliver, own::append);
             alternate(own::deliver, own::append, other::deliver);
-            print("From XADD to a blocked consumer, one message at a time");
-            print("  %-12s p50 %.3f ms", "quorumlog", Slices.mean(own.deliveriesMs));
-            print("  %-12s p50 %.3f ms", "APPEND", Slices.mean(own.appendsMs));
-            print("  %-12s p50 %.3f ms", redis.name(), Slices.mean(other.deliveriesMs));
-            print("  delay / latency of APPEND: %s", Slices.ratio(own.deliveriesMs, own.appendsMs));
-            print("  delay / that of %s: %s", redis.name(), Slices.ratio(own.deliveriesMs, other.deliveriesMs));
+            System.out.println("From XADD to a blocked consumer, one message at a time");
+            System.out.printf(Locale.ROOT, "  %-12s p50 %.3f ms%n", "quorumlog", Slices.mean(own.deliveriesMs));
+            System.out.printf(Locale.ROOT, "  %-12s p50 %.3f ms%n", "APPEND", Slices.mean(own.appendsMs));
+            System.out.printf(Locale.ROOT, "  %-12s p50 %.3f ms%n", redis.name(), Slices.mean(other.deliveriesMs));
+            System.out.printf("  delay / latency of APPEND: %s%n", Slices.ratio(own.deliveriesMs, own.appendsMs));
+            System.out.printf(
+                    "  delay / that of %s: %s%n", redis.name(), Slices.ratio(own.deliveriesMs, other.deliveriesMs));
         }
     }
 
@@ -152,10 +155,10 @@ final class GroupsMain implements Callable<Integer> {
     }
 
     private static void printBlocked(final ClientLoad load, final Slices alone, final Slices beside) {
-        print("XADD beside 1,000 blocked consumers of other streams: %s", load.title());
-        print("  %-12s %s", "", Slices.HEADER);
-        print("  %-12s %s%n  %-12s %s", "with them", beside.text(), "without", alone.text());
-        print("  throughput with / without them: %s", Slices.ratio(beside.rates(), alone.rates()));
+        System.out.printf("XADD beside 1,000 blocked consumers of other streams: %s%n", load.title());
+        System.out.printf("  %-12s %s%n", "", Slices.HEADER);
+        System.out.printf("  %-12s %s%n  %-12s %s%n", "with them", beside.text(), "without", alone.text());
+        System.out.printf("  throughput with / without them: %s%n", Slices.ratio(beside.rates(), alone.rates()));
     }
 
     private void warmUp(final Turn... turns) throws IOException, InterruptedException {
@@ -177,10 +180,5 @@ final class GroupsMain implements Callable<Integer> {
                 turn.take((long) (seconds * 1e9), round > 0);
             }
         }
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on this module's class path.
-    private static void print(final String format, final Object... values) {
-        System.out.println(String.format(Locale.ROOT, format, values));
     }
 }
