@@ -87,6 +87,7 @@ public final class ProcessExit {
                 LockSupport.park(this);
             }
         }
+        standardError.reserveForCurrentThread();
     }
 
     private void finish(final int status) {

@@ -26,6 +26,7 @@ public final class StandardError extends OutputStream {
     private long written; // total bytes enqueued; guarded by this, like the next two
     private long taken; // total bytes written to the target
     private long dropped; // writes dropped since the last report
+    private Thread onlyWriter; // null until the process exits; guarded by this
 
     private final OutputStream target;
     private final LongConsumer onLost;
@@ -59,9 +60,17 @@ public final class StandardError extends OutputStream {
         write(new byte[] {(byte) b}, 0, 1);
     }
 
+    /** Ignores the writes of all other threads from now on, so that this thread's line is the last one. */
+    synchronized void reserveForCurrentThread() {
+        onlyWriter = Thread.currentThread();
+    }
+
     /** Enqueues all the bytes, or drops them all if they do not fit. */
     @Override
     public synchronized void write(final byte[] bytes, final int offset, final int length) {
+        if (onlyWriter != null && !onlyWriter.equals(Thread.currentThread())) {
+            return;
+        }
         if (length > CAPACITY_BYTES - (written - taken)) {
             dropped++;
             return;

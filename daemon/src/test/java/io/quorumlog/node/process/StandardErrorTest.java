@@ -53,6 +53,20 @@ final class StandardErrorTest {
     }
 
     @Test
+    void noOtherThreadWritesAfterTheExitMessage() throws Exception {
+        isRead.countDown();
+        standardError.reserveForCurrentThread();
+        write("ERROR the cause\n");
+
+        final Thread eventLoop = new Thread(() -> write("INFO link=down\n"));
+        eventLoop.start();
+        eventLoop.join();
+        standardError.drain(30_000);
+
+        assertEquals("ERROR the cause\n", received.toString(StandardCharsets.UTF_8));
+    }
+
+    @Test
     void aFullPipeHoldsNobodyUpAndWhatIsLostIsCounted() throws Exception {
         final String line = "x".repeat(1_023) + "\n";
         for (int i = 0; i < 100; i++) {
