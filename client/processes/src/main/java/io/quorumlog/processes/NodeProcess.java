@@ -17,6 +17,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private final Process process;
     private final Path output;
+    private volatile long linesBeforeMark;
 
     private NodeProcess(final Process process, final Path output) {
         this.process = process;
@@ -147,13 +148,19 @@ public final class NodeProcess implements AutoCloseable {
     /** Forgets all it has printed; for one that has ended. */
     public void forgetOutput() {
         output.toFile().delete();
+        linesBeforeMark = 0;
+    }
+
+    /** Makes {@link #endLines} ignore the lines printed so far. */
+    public void markOutput() {
+        linesBeforeMark = output().lines().count();
     }
 
     /** The lines it has printed that are no log of its work: those that say why it ended. */
     public List<String> endLines() {
         return output().lines()
+                .skip(linesBeforeMark)
                 .filter(line -> !line.contains(" INFO "))
-                .filter(line -> !line.contains(" WARN blank=yes vote=refused ")) // after a split first election
                 .toList();
     }
 

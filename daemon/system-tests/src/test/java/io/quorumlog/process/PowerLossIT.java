@@ -155,6 +155,7 @@ final class PowerLossIT {
                 assertTrue(node.endLines().get(0).contains("flush failed: Input/output error"), node::output);
                 cluster.disk(sick).losePower();
                 cluster.losePower(List.of(other));
+                cluster.node(other).forgetOutput();
                 node.forgetOutput();
             });
             cluster.resume(asleep);

@@ -133,7 +133,10 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         for (int id = 1; id <= size; id++) {
             start(id);
         }
-        return awaitAllCount();
+        final int leader = awaitAllCount();
+        // A split first election logs warnings that have nothing to do with the faults that a test injects later.
+        nodes.values().forEach(NodeProcess::markOutput);
+        return leader;
     }
 
     /** Waits, after all nodes were started, for a leader that can commit, and until each of them counts for that; its id. */

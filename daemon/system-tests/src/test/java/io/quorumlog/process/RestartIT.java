@@ -172,6 +172,7 @@ final class RestartIT {
         for (int round = 0; round < RESTARTS; round++) {
             cluster.kill(victim);
             if (round == 0) {
+                cluster.node(victim).forgetOutput();
                 // Half of the clients stay, and leave their connections half closed.
                 for (final Socket client : clients.subList(0, DEAD_CONNECTIONS / 2)) {
                     client.close();
