@@ -118,6 +118,7 @@ public final class ClientSession {
                     // Its bytes are gone, so the request can't be offered again. Its reply waits instead.
                     context.onAttempt(true); // It may have waited, while its user still had more permissions.
                     position += parser.consumed();
+                    CommandDispatcher.onRefused(parser.request().command(), context);
                     failLate(
                             Errors.oversize(parser.request(), context.auth(), maxEntryBytes, parser.maxRequestBytes()));
                 }

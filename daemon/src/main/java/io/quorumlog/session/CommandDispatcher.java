@@ -59,6 +59,7 @@ final class CommandDispatcher {
         }
         final String refusal = refusal(command, request, context);
         if (refusal != null) {
+            onRefused(command, context);
             return context.fail(refusal);
         }
         final Outcome outcome = run(command, request, context);
@@ -66,6 +67,13 @@ final class CommandDispatcher {
             context.onSent(command);
         }
         return outcome;
+    }
+
+    /** A request gets an error without reaching its handler. The command is null if it names none. */
+    static void onRefused(final Command command, final CommandContext context) {
+        if (command == Command.WATCH) {
+            context.transaction().watched().onRefused();
+        }
     }
 
     /** The error for a request that may not run, whatever its arguments say; null if it may. */

@@ -268,6 +268,14 @@ class StreamTransactionTest {
         assertEquals("+OK", member.ask(watchAll));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20_000})
+    void watchThatIsRefusedBeforeItRunsFailsTheExec(final int keys) {
+        member.assertError("", "WATCH" + " a".repeat(keys));
+        assertEquals("*-1", exec("XADD a 1 f v"));
+        assertEquals("*1 $3 1-0", exec("XADD a 1 f v"));
+    }
+
     @Test
     void transactionThatCannotBeUndoneIsNotRetried() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
