@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import static io.quorumlog.replica.GroupReplies.adds;
 import static io.quorumlog.replica.GroupReplies.ids;
 import static io.quorumlog.replica.GroupReplies.range;
+import static io.quorumlog.replica.GroupReplies.words;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +103,38 @@ class GroupFailoverTest {
         assertEquals(3, leader.client.replies().split("-(UNCERTAIN|NOLEADER|NOTLEADER)", -1).length - 1);
         assertEquals(range(1, 4), ids(successor.ask("XPENDING s g - + 9")));
         assertEquals(List.of(5, 6), ids(successor.ask(READ)));
+    }
+
+    @Test
+    void readOfManyStreamsThatIsCommittedInPartIsUncertain() {
+        // Long names make the changes exceed a peer frame.
+        final String group = "g".repeat(256);
+        final List<Integer> names = range(1, 400);
+        leader.ask(names.stream()
+                .flatMap(name ->
+                        Stream.of("XGROUP CREATE " + name + " " + group + " 0 MKSTREAM", "XADD " + name + " 1 f v"))
+                .toArray(String[]::new));
+        cluster.run(1000);
+        final long before = leader.log.lastIndex();
+        for (final Member follower : cluster.except(leader)) {
+            follower.afterFrame = () -> {
+                if (follower.log.lastIndex() > before && !leader.isPaused) {
+                    cluster.cutOff(leader);
+                    leader.isPaused = true;
+                }
+            };
+        }
+        leader.client.send("XREADGROUP GROUP " + group + " " + "c".repeat(256) + " STREAMS " + words(names)
+                + " >".repeat(names.size()));
+        final Member successor = cluster.leader(cluster.except(leader));
+        cluster.members.forEach(member -> member.afterFrame = () -> {});
+        assertEquals(List.of(1), ids(successor.ask("XPENDING 1 " + group + " - + 9")));
+        assertEquals(List.of(), ids(successor.ask("XPENDING 400 " + group + " - + 9")));
+
+        cluster.connect(cluster.members);
+        leader.isPaused = false;
+        final String reply = leader.ask();
+        assertTrue(reply.startsWith("-UNCERTAIN"), reply);
     }
 
     @Test

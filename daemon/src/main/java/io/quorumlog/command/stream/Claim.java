@@ -163,6 +163,6 @@ final class Claim {
     }
 
     Outcome send(final ReplyPlan plan) {
-        return DeliveryReply.send(plan, hasChanged, false, context);
+        return DeliveryReply.send(plan, hasChanged ? 1 : 0, false, context);
     }
 }

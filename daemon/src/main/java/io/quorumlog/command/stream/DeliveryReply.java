@@ -13,17 +13,14 @@ import io.quorumlog.command.ReplicatedLog;
  * a consumer only once its delivery is committed. It then writes its plan as the client accepts it.
  */
 final class DeliveryReply extends PlannedReply implements Completion {
-    private final boolean isChange;
+    private final int changes;
     private final boolean closesOnFailover;
     private final long planIndex;
 
     private DeliveryReply(
-            final ReplyPlan plan,
-            final boolean isChange,
-            final boolean closesOnFailover,
-            final CommandContext context) {
+            final ReplyPlan plan, final int changes, final boolean closesOnFailover, final CommandContext context) {
         super(context);
-        this.isChange = isChange;
+        this.changes = changes;
         this.closesOnFailover = closesOnFailover;
         planIndex = log.lastIndex();
         setPlan(plan);
@@ -39,23 +36,20 @@ final class DeliveryReply extends PlannedReply implements Completion {
     /**
      * Sends a reply that this leader has just planned. The connection's queue must have room.
      *
-     * @param isChange whether the log's last entry is the command's
+     * @param changes how many the command has made; each may be a batch of its own, and the last one ends the log
      * @param closesOnFailover whether losing leadership closes the connection instead of causing an error
      */
     static Outcome send(
-            final ReplyPlan plan,
-            final boolean isChange,
-            final boolean closesOnFailover,
-            final CommandContext context) {
-        final DeliveryReply reply = new DeliveryReply(plan, isChange, closesOnFailover, context);
+            final ReplyPlan plan, final int changes, final boolean closesOnFailover, final CommandContext context) {
+        final DeliveryReply reply = new DeliveryReply(plan, changes, closesOnFailover, context);
         final ReplicatedLog log = context.log();
-        context.pending().add(reply, isChange ? log.lastIndex() : log.requestRead(), log.term());
+        context.pending().add(reply, changes > 0 ? log.lastIndex() : log.requestRead(), log.term());
         return context.continueWith(reply);
     }
 
     @Override
     public boolean complete(final PendingReplies slot, final CommandContext unused) {
-        final Fate fate = isChange ? slot.fate(context) : fateOfRead(slot);
+        final Fate fate = changes > 0 ? slot.fate(context) : fateOfRead(slot);
         if (fate == Fate.OPEN) {
             return false;
         }
@@ -79,7 +73,8 @@ final class DeliveryReply extends PlannedReply implements Completion {
     }
 
     private void fail(final Fate fate) {
-        if (fate == Fate.REPLACED) {
+        // Earlier batches may be committed although the last one is replaced.
+        if (fate == Fate.REPLACED && changes <= 1) {
             context.replies().notLeader(log);
         } else {
             context.replies().error(WriteReply.UNCERTAIN);

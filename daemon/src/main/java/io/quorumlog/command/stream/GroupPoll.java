@@ -52,7 +52,7 @@ final class GroupPoll {
 
     // The result of the last attempt.
     ReplyPlan plan = new ReplyPlan();
-    boolean hasChanged;
+    int changes;
 
     private final CommandContext context;
     private final Streams streams;
@@ -120,7 +120,7 @@ final class GroupPoll {
 
     /** Only for a leader whose table is ready. Whatever can fail or must wait comes before the first change. */
     Result run() {
-        hasChanged = false;
+        changes = 0;
         final String error = check();
         if (error != null) {
             plan = ReplyPlan.error(error);
@@ -165,7 +165,7 @@ final class GroupPoll {
                 break; // It names a stream many times, whose history it has just extended.
             }
         }
-        if (hasChanged) {
+        if (changes > 0) {
             streams.writer().endBatch();
         }
         plan = new ReplyPlan()
@@ -299,7 +299,7 @@ final class GroupPoll {
         if (!writer.reserve(GroupWriter.changeBytes(messages))) {
             return false;
         }
-        hasChanged = true;
+        changes++;
         writer.activateConsumer(groups.nowMs());
         return true;
     }

@@ -80,7 +80,7 @@ public final class GroupRead implements ActiveCommand {
         }
         giveUpNs = NEVER;
         switch (log.streams().isReady() ? poll.run() : GroupPoll.Result.HELD_UP) {
-            case ANSWERED -> answer(poll.plan, poll.hasChanged);
+            case ANSWERED -> answer(poll.plan, poll.changes);
             case EMPTY -> awaitMessage();
             case SEEKING -> park(log.nowNs() + 1);
             case HELD_UP -> park(log.nowNs() + StreamChecks.POLL_NS);
@@ -92,7 +92,7 @@ public final class GroupRead implements ActiveCommand {
             awaitsMessage = true;
             park(untilNs);
         } else {
-            answer(poll.plan, poll.hasChanged);
+            answer(poll.plan, poll.changes);
         }
     }
 
@@ -115,16 +115,16 @@ public final class GroupRead implements ActiveCommand {
         reader.park(deadlineNs);
     }
 
-    private void answer(final ReplyPlan plan, final boolean isChange) {
+    private void answer(final ReplyPlan plan, final int changes) {
         end(State.OVER);
-        DeliveryReply.send(plan, isChange, context.isLibrary(), context);
+        DeliveryReply.send(plan, changes, context.isLibrary(), context);
     }
 
     /** The client is probably gone, or has lost its permission, so it gets no further message. */
     @Override
     public void onBlockingEnded() {
         if (state == State.PARKED && awaitsMessage && log.isLeader()) {
-            answer(new ReplyPlan().add(Replies::nullArray), false);
+            answer(new ReplyPlan().add(Replies::nullArray), 0);
         }
     }
 
