@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer groups when the leader is lost. */
@@ -135,6 +136,34 @@ class GroupFailoverTest {
         leader.isPaused = false;
         final String reply = leader.ask();
         assertTrue(reply.startsWith("-UNCERTAIN"), reply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "XACK s g 1, ' 9 0-1', 1100, XPENDING s g 1 1 1",
+        "XDEL s 1, ' 9', 40, XRANGE s 1 1",
+        "DEL s, ' other', 200, XRANGE s 1 1"
+    })
+    void partThatFoundNothingIsRepeatedInALaterTerm(
+            final String removal, final String filler, final int fillers, final String check) {
+        prepare();
+        cluster.cutOff(leader);
+        final ReplicaClient other = new ReplicaClient(leader.replica, () -> cluster.run(1));
+        other.send(removal); // The first part sees this change, which is never committed.
+        other.offer();
+        leader.client.send(removal + filler.repeat(fillers));
+        cluster.run(1);
+        leader.isPaused = true;
+        leader.client.isOverfull = true; // So it is not redirected.
+        final Member successor = cluster.leader(cluster.except(leader));
+        cluster.connect(cluster.members);
+        cluster.run(100);
+        leader.isPaused = false;
+        cluster.run(100);
+        assertEquals("+OK", successor.ask("TRANSFER " + leader.id));
+
+        leader.client.isOverfull = false;
+        assertEquals(":1 *0", leader.ask(check));
     }
 
     @Test

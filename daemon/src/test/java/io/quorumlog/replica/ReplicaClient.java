@@ -18,6 +18,9 @@ final class ReplicaClient implements ReplyOutput {
     /** Whether its replies may delay the deletion of files, which a node then reports without urgency. */
     boolean mayHoldFiles;
 
+    /** As if the client had stopped reading, and short replies had piled up. */
+    boolean isOverfull;
+
     private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
@@ -116,7 +119,7 @@ final class ReplicaClient implements ReplyOutput {
 
     @Override
     public boolean isOverfull() {
-        return false;
+        return isOverfull;
     }
 
     @Override

@@ -52,7 +52,8 @@ public final class DeleteCommands implements Progress {
 
     private Outcome run(final Request request, final boolean isXdel, final CommandContext context) {
         final ReplicatedLog log = context.log();
-        if (next == 0) {
+        // Parts of an earlier term may have found nothing because of entries that were replaced since.
+        if (next == 0 || (deleted == 0 && log.term() != term)) {
             next = isXdel ? 2 : 1;
             searched = next;
         }

@@ -43,6 +43,9 @@ final class Parts implements Progress {
         if (hasChanged() && (!log.isLeader() || log.term() != term)) {
             return context.fail(WriteReply.UNCERTAIN);
         }
+        if (log.term() != term) {
+            position = 0; // Earlier parts may have found nothing because of entries that were replaced since.
+        }
         term = log.term();
         return StreamChecks.search(request, context);
     }
