@@ -109,13 +109,37 @@ class RequestWorkTest {
         }
     }
 
+    /** Each stream has one index node, which is not in the cache, and one message that its group has not read. */
+    private void createGroupsWithUnreadNodes(final List<Integer> names) {
+        names.forEach(name -> member.ask(adds(Integer.toString(name), 100 * name, 100 * name + 15)));
+        // The first group starts a lag survey, which would read nodes. The next survey is a second later.
+        member.ask("XGROUP CREATE empty g 0 MKSTREAM");
+        member.ask(names.stream()
+                .map(name -> "XGROUP CREATE " + name + " g " + (100 * name + 14))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void readOfManyShortHistoriesIsSpreadOverIterations() {
+        final List<Integer> names = range(1, 300);
+        createGroupsWithUnreadNodes(names);
+        final String read = "XREADGROUP GROUP g c STREAMS " + words(names);
+        member.ask(times(3, read + " >".repeat(names.size())));
+        member.restart();
+
+        final long lastIndex = member.log.lastIndex();
+        member.client.send(read + " 0".repeat(names.size()));
+        member.iterate();
+        member.iterate();
+        assertEquals(lastIndex, member.log.lastIndex());
+        member.client.await();
+        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), ids(member.client.replies()));
+    }
+
     @Test
     void readOfManyStreamsLeavesSomeForTheNextCall() {
         final List<Integer> names = range(1, 300);
-        for (final int name : names) {
-            member.ask(adds(Integer.toString(name), 100 * name, 100 * name + 15));
-            member.ask("XGROUP CREATE " + name + " g " + (100 * name + 14));
-        }
+        createGroupsWithUnreadNodes(names);
         final String read = "XREADGROUP GROUP g c STREAMS " + words(names) + " >".repeat(names.size());
         final List<Integer> delivered = new ArrayList<>(ids(member.ask(read)));
         assertEquals(128, delivered.size());

@@ -28,9 +28,9 @@ final class Prefetch implements Progress {
         while (done < ids.size()) {
             tree.rankFrom(ids.get(done++));
             if (!streams.reader().maySeek()) {
-                break;
+                return false; // Also after the last ID, because the request may have further streams.
             }
         }
-        return done >= ids.size();
+        return true;
     }
 }
