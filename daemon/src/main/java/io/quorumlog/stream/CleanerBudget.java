@@ -18,6 +18,8 @@ final class CleanerBudget {
     /** What may be written on a full disk. It is enough to release a file that a few small messages keep. */
     private static final long FULL_DISK_BYTES = 1 << 20;
 
+    private static final long FIRST_RENEWAL_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
     /** Spaces out waivers, for applications that trim all the time and for disks that stay low. */
     private static final long WAIVED_BYTES_PER_SECOND = 256 << 10;
 
@@ -49,6 +51,9 @@ final class CleanerBudget {
 
     private long fullDiskBytes;
     private long baseIndex;
+    private boolean isRenewalWanted;
+    private long renewedNs;
+    private long renewalPauseNs;
 
     CleanerBudget(
             final Raft raft,
@@ -71,7 +76,7 @@ final class CleanerBudget {
             hasChangesSinceWaiver = true;
             waivedBytes = 0;
             windowBytes = 0;
-            fullDiskBytes = 0;
+            resetFullDisk();
         }
         countedChanges = writer.changes;
         countedFirstIndex = log.nextFirstIndex();
@@ -84,15 +89,35 @@ final class CleanerBudget {
     void earn(final long nowNs) {
         final boolean hasChangedStreams = writer.changes != countedChanges;
         hasChangesSinceWaiver |= hasChangedStreams || log.nextFirstIndex() != countedFirstIndex;
-        // A full disk refuses XADD, so such a change has probably removed messages.
-        if (hasChangedStreams || log.baseIndex() != baseIndex) {
+        if (log.baseIndex() != baseIndex) {
             baseIndex = log.baseIndex();
-            fullDiskBytes = 0;
+            resetFullDisk();
         }
+        // A full disk refuses XADD, so such a change has probably removed messages.
+        isRenewalWanted |= hasChangedStreams && fullDiskBytes > 0;
+        renewFullDiskBytes(nowNs);
         credit += takeAppendedBytes();
         if (isWaiverWanted && isPauseOver(nowNs)) {
             isWaiverWanted = false;
             grantWaiver();
+        }
+    }
+
+    private void resetFullDisk() {
+        fullDiskBytes = 0;
+        isRenewalWanted = false;
+        renewalPauseNs = 0;
+    }
+
+    /** The pause doubles, so that a series of commands that remove messages does not fill the disk with copies. */
+    private void renewFullDiskBytes(final long nowNs) {
+        if (isRenewalWanted
+                && fullDiskBytes >= FULL_DISK_BYTES
+                && (renewalPauseNs == 0 || nowNs - renewedNs >= renewalPauseNs)) {
+            fullDiskBytes = 0;
+            isRenewalWanted = false;
+            renewedNs = nowNs;
+            renewalPauseNs = Math.max(FIRST_RENEWAL_PAUSE_NS, 2 * renewalPauseNs);
         }
     }
 

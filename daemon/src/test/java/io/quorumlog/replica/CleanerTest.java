@@ -301,6 +301,30 @@ class CleanerTest {
         assertTrue(member.log.baseIndex() >= last);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL small%d", "XDEL small%d 1", "EXPIRE large 999%d"})
+    void seriesOfChangesDoesNotFillAFullDiskWithCopies(final String change) {
+        member = new SingleMember(16 * MIB, TableLimits.DEFAULT);
+        IntStream.range(0, 21).forEach(i -> member.ask("XADD small" + i + " 1 f v"));
+        add("large", 120, "x".repeat(100_000));
+        member.disk.free = 8 * MIB;
+        final long last = trimAll();
+        final long before = member.log.bytes();
+        member.idle(1);
+
+        for (int i = 0; i < 20; i++) {
+            assertEquals(1, member.number(change.formatted(i)));
+            IntStream.range(0, 20).forEach(unused -> member.iterate());
+            final long written = member.log.bytes() - before;
+            assertTrue(written < member.disk.free / 2, written + " bytes");
+        }
+
+        member.number("DEL large");
+        member.idle(5);
+        assertTrue(member.log.baseIndex() >= last);
+        assertEquals(1, member.number("XLEN small20"));
+    }
+
     @Test
     void copiesFromBeforeTheDiskWasFullDoNotCountTowardItsLimit() {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
