@@ -54,6 +54,8 @@ final class Retention {
     private long watchedFirstIndex;
     private boolean isFullForStreams;
     private long hadSpaceNs;
+    private boolean isMessageBlocked;
+    private boolean hasExpired;
 
     Retention(
             final ReplicaConfig config,
@@ -102,6 +104,17 @@ final class Retention {
         return wasAsked || !peers.mostGenerous().isLimited() || disks.isAnyNearlyFull() || disks.isBelowFreeBytes();
     }
 
+    /**
+     * Whether the disk has held up an XADD since the last call, and entries have expired since the last such result. Only
+     * expiry trims the files of live messages without a write that pays for their copies.
+     */
+    boolean takeBlockageByExpiry() {
+        final boolean isBlocked = isMessageBlocked && hasExpired;
+        isMessageBlocked = false;
+        hasExpired &= !isBlocked;
+        return isBlocked;
+    }
+
     /** Whether streams may expire by this time. */
     boolean trustsClock(final long nowNs, final long wallMs) {
         return expiry.trusts(nowNs, wallMs);
@@ -113,8 +126,9 @@ final class Retention {
                 && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
     }
 
-    /** See {@link io.quorumlog.command.ReplicatedLog#diskFullForNs}. */
+    /** See {@link io.quorumlog.command.ReplicatedLog#diskFullForNs}. To be asked only for an XADD. */
     long diskFullForNs(final long nowNs) {
+        isMessageBlocked |= isFullForStreams;
         return isFullForStreams ? nowNs - hadSpaceNs : -1;
     }
 
@@ -259,6 +273,7 @@ final class Retention {
         if (index != Raft.NOT_ACCEPTED) {
             history.onProposed(first, cause, member);
             hasUrgentTrim |= cause == TrimCause.COMMAND || cause == TrimCause.RETAIN_FREE_BYTES;
+            hasExpired |= cause == TrimCause.RETAIN_MS;
         }
         return index;
     }

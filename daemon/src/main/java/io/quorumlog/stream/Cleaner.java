@@ -78,6 +78,11 @@ public final class Cleaner {
         budget.requestWaiver();
     }
 
+    /** Like {@link #hurry}, even if clients have written nothing since the last time, because they can't. */
+    public void unblockClients() {
+        budget.renewWaiver();
+    }
+
     /** Says that the entries since {@link #onIteration} are the leader's own, which earn no credit. */
     public void ignoreWrites() {
         budget.takeAppendedBytes();

@@ -139,6 +139,11 @@ final class CleanerBudget {
         isWaiverWanted = true;
     }
 
+    void renewWaiver() {
+        hasChangesSinceWaiver = true;
+        requestWaiver();
+    }
+
     /** Otherwise a year of credit could keep a log of live messages circling for another year. */
     void capCredit() {
         credit = Math.min(credit, log.bytes());
