@@ -381,6 +381,9 @@ public final class Replica implements ReplicaPort {
             if (retention.takeUrgency()) {
                 cleaner.hurry();
             }
+            if (retention.takeBlockageByExpiry()) {
+                cleaner.unblockClients();
+            }
         }
         cleaner.ignoreWrites();
         levels.onIteration(raft, retention, nowNs);

@@ -325,6 +325,39 @@ class CleanerTest {
         assertEquals(1, member.number("XLEN small20"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nearlyFullDiskAcceptsMessagesAgainAfterAnIdleLogHasExpired(final boolean isInTransaction) {
+        add("quiet", 50, VALUE);
+        member.disk.free = 500 * MIB;
+        retain(0, 10_000, 0);
+        member.idle(60);
+        assertAtRest();
+
+        final String[] requests = (isInTransaction ? "MULTI,XADD b 1 f v,EXEC" : "XADD b 1 f v").split(",");
+        member.ask(requests);
+        member.idle(3);
+        member.ask(requests);
+        assertEquals(":1 :50", member.ask("XLEN b", "XLEN quiet"));
+    }
+
+    @Test
+    void refusedMessagesDoNotKeepALogOfLiveMessagesCircling() {
+        add("quiet", 200, VALUE);
+        member.disk.free = 500 * MIB;
+        retain(RETAIN_BYTES, 0, 0);
+        member.idle(60);
+        member.ask("XADD b * f v");
+        member.idle(5);
+
+        final long last = member.log.lastIndex();
+        for (int second = 0; second < 3; second++) {
+            member.assertError("OOM", "XADD b * f v");
+            member.idle(1);
+        }
+        assertEquals(last, member.log.lastIndex());
+    }
+
     @Test
     void copiesFromBeforeTheDiskWasFullDoNotCountTowardItsLimit() {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
