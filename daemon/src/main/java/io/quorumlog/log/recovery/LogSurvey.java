@@ -218,6 +218,12 @@ public final class LogSurvey {
         return Math.max(state.baseIndex() + 1, state.trimmedBefore().value());
     }
 
+    /** Whether the table needs entries from before the first file, as on a member that is catching up from a snapshot. */
+    public boolean lacksNeededEntries() {
+        final long needed = state.neededFrom().newest();
+        return needed > 0 && needed <= state.baseIndex();
+    }
+
     /** Index of the last entry, or 0 if there is none. */
     public long lastIndex() {
         return state.lastIndex();
