@@ -188,7 +188,8 @@ final class SurvivorPlan {
                     "entries " + (survey.commitIndex() + 1) + " to " + lastIndex + " become committed, although they"
                             + " may never have been acknowledged, or were replaced on other members");
         }
-        if ((survey.damage() != null || hasLostEntries || survey.isBlank()) && survey.level() >= Level.STREAMS) {
+        if ((survey.damage() != null || hasLostEntries || survey.isBlank() || survey.lacksNeededEntries())
+                && survey.level() >= Level.STREAMS) {
             line(
                     output,
                     "streams",

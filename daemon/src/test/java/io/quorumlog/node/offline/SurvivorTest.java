@@ -3,6 +3,7 @@ package io.quorumlog.node.offline;
 import static io.quorumlog.store.ChangedLog.CLUSTER_ID;
 import static io.quorumlog.store.ChangedLog.member;
 import static io.quorumlog.store.ChangedLog.voters;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
@@ -20,6 +23,7 @@ import io.quorumlog.node.config.ClusterSpec;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.store.ChangedLog;
 import io.quorumlog.store.FileCycle;
 import io.quorumlog.store.StoreLayout;
@@ -39,6 +43,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +180,37 @@ final class SurvivorTest {
             assertEquals(1, table.rows().count(StreamRow.TYPE));
             assertEquals(0, table.rows().count((byte) 'w') + table.rows().count((byte) 'n'));
         }
+    }
+
+    @Test
+    void warnsOfLostStreamsOnAMemberThatWasCatchingUpFromASnapshot(@TempDir final Path leaderDirectory)
+            throws IOException {
+        final UnsafeBuffer snapshot = new UnsafeBuffer(new byte[FileStateRecord.MAX_LENGTH]);
+        final int length;
+        try (TrimmedLog leader = new TrimmedLog(leaderDirectory)) {
+            appendNumber(leader, RecordKind.LEVEL, Level.STREAMS, Short.BYTES);
+            appendNumber(leader, RecordKind.CHECKPOINT, leader.log.lastIndex() + 1, Long.BYTES);
+            leader.fillTo(3);
+            appendNumber(leader, RecordKind.CHECKPOINT, leader.log.lastIndex() + 1, Long.BYTES);
+            leader.trim(leader.log.lastIndex()).settle();
+            assertTrue(leader.log.dropTrimmed(Long.MAX_VALUE));
+            length = leader.log.reader().copySnapshot(snapshot, 0);
+        }
+        try (TrimmedLog follower = new TrimmedLog(directory)) {
+            follower.log.installSnapshot(new LogRecord().wrap(snapshot, 0, length));
+            follower.settle();
+        }
+
+        assertContains("all streams are lost", survive(SETTING));
+        final String complete = run(new Survivor(leaderDirectory, SETTING, CLUSTER_ID, InputStream.nullInputStream()));
+        assertFalse(complete.contains("streams are lost"), complete);
+    }
+
+    private static void appendNumber(final TrimmedLog node, final byte kind, final long value, final int length) {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
+        payload.putLong(0, value, LITTLE_ENDIAN);
+        node.log.appendEntry(kind, node.log.term(), 1000, payload, 0, length);
+        node.settle();
     }
 
     @Test
