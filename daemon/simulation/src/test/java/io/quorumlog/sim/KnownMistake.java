@@ -32,9 +32,9 @@ interface KnownMistake {
         return 1;
     }
 
-    /** What a search adds to its seeds, so that it runs those with writers if the mistake needs them. */
+    /** What a search adds to its seeds, so that it runs those with the features that the mistake needs. */
     default long seedOffset() {
-        return WriterPlan.hasWriters(firstSeed()) ? firstSeed() - firstSeed() % WriterPlan.BLOCK : 0;
+        return WriterPlan.hasWriters(firstSeed()) ? firstSeed() - firstSeed() % Simulate.SEEDS_A_DEFECT : 0;
     }
 
     /** As it is named among the others. */
