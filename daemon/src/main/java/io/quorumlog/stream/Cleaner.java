@@ -124,6 +124,7 @@ public final class Cleaner {
         if (target <= released) {
             return false; // The newest file can't be deleted.
         }
+        target = budget.limitToWaiver(released, target);
         releasedAtStart = released;
         budget.capCredit();
         lastKey.putByte(0, StreamRow.TYPE);

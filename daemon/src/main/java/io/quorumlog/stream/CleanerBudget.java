@@ -149,6 +149,11 @@ final class CleanerBudget {
         credit = Math.min(credit, log.bytes());
     }
 
+    /** A pass that reached beyond the waiver would need credit even for the messages that the waiver covers. */
+    long limitToWaiver(final long released, final long target) {
+        return released < waivedBefore ? Math.min(target, waivedBefore) : target;
+    }
+
     /** Whether a move of messages below this index may start now. */
     boolean allows(final long target) {
         return (target <= waivedBefore || credit > 0)

@@ -103,6 +103,21 @@ class CleanerTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {400, 430, 460})
+    void trimReleasesItsFilesAlthoughRetentionTrimsTheCopies(final int messages) {
+        add("a", messages, VALUE);
+        retain(RETAIN_BYTES, 0, 0);
+        final long closedBefore = member.log.endOfClosedFile(member.log.lastIndex());
+
+        trimAll();
+        member.idle(30);
+
+        assertTrue(member.log.releasedBefore() >= closedBefore, member.log.releasedBefore() + " < " + closedBefore);
+        assertEquals(messages, member.number("XLEN a"));
+        assertAtRest();
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {2, 3, 16})
     void commandsBetweenTheMovesOfAPassAgreeWithTheModel(final int fanOut) {
         Seeds.run(2, random -> {
