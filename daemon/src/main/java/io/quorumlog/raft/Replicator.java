@@ -31,7 +31,9 @@ final class Replicator {
         final Progress follower = progress.of(slot);
         follower.onHeard(raft.nowNs(), reply.round(), reply.isBlank());
         follower.onMatch(reply.matchIndex());
-        if (reply.isRefused() && follower.isCurrentRefusal(reply.prevIndex())) {
+        // Once its next entry is trimmed, heartbeats name a later one, and a full window blocks everything else.
+        final boolean isOvertaken = follower.isStreaming() && follower.nextIndex() <= log.baseIndex();
+        if (reply.isRefused() && (isOvertaken || follower.isCurrentRefusal(reply.prevIndex()))) {
             final long bound = Math.min(reply.conflictIndex(), Math.min(reply.prevIndex() - 1, log.lastIndex()));
             // If the logs diverge before our first entry, send the follower a snapshot.
             follower.probe(

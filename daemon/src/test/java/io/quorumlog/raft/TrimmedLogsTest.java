@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.quorumlog.codec.ProtocolException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs whose oldest entries are gone: what is sent and believed at their begin. */
 class TrimmedLogsTest {
@@ -101,6 +103,29 @@ class TrimmedLogsTest {
         fixture.receive(1, appendReply(2, 2, 3, 1));
         assertEquals(
                 List.of("AppendEntries term=2 prev=3@1 commit=5 round=1 entries=4@1,5@1,6@2"), fixture.taken(1, 2));
+    }
+
+    /** The follower's window stays full, because it has stored none of the entries. Only heartbeats reach it. */
+    @ParameterizedTest
+    @ValueSource(longs = {64, 65, 66, 100})
+    void followerWithAFullWindowGetsTheSnapshot(final long trimmedUpTo) {
+        final CoreFixture fixture = CoreFixture.puppets(3, 0);
+        fixture.winAmongPuppets();
+        fixture.flush(1);
+        fixture.receive(1, appendReply(2, 1, 1, 0));
+        for (int i = 0; i < 2 * RaftLimits.WINDOW_MESSAGES; i++) {
+            fixture.propose(1, "entry");
+        }
+        fixture.flush(1);
+        fixture.receive(1, appendReply(3, 1, fixture.log(1).lastIndex(), 0));
+        fixture.log(1).trimTo(trimmedUpTo);
+        fixture.heartbeat(1);
+        fixture.dropAll();
+
+        final long heartbeatIndex = Math.max(1 + RaftLimits.WINDOW_MESSAGES, trimmedUpTo);
+        fixture.receive(1, refusal(2, 1, 1, heartbeatIndex, 1, 1));
+
+        assertEquals(List.of("StartLog term=1 round=1 behind=" + trimmedUpTo + "@1"), fixture.taken(1, 2));
     }
 
     @Test
