@@ -7,15 +7,29 @@ import io.quorumlog.store.os.AdvisedFile;
 import io.quorumlog.store.os.FileSpace;
 import io.quorumlog.store.os.FreezeGate;
 import io.quorumlog.store.os.MappedPages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
 
 /**
- * Maps the pages ahead of the log's end, so that appends do not wait for page faults. Where the {@link ZeroingPolicy}
- * allows it, the empty pages are also written to disk. This changes no byte of the file, and nothing depends on it.
+ * Puts the pages ahead of the log's end into the page cache, so that appends do not wait for them. Where the
+ * {@link ZeroingPolicy} allows it, the empty pages are also written to disk. This changes no byte of the file, and
+ * nothing depends on it.
+ *
+ * <p>The kernel tracks and flushes a mapped file in folios, which are groups of pages. Single pages keep small flushes
+ * small. After a large batch, the new pages are grouped, which halves the kernel's work.
  */
 final class PagePreparer implements AutoCloseable {
+    /** The folio size after batches that are at least this large. Larger folios save no more CPU time. */
+    static final int FOLIO_BYTES = 32 * 1024;
+
     private final ZeroingPolicy zeroing;
+    private final ByteBuffer zeros = ByteBuffer.allocateDirect(FOLIO_BYTES);
+    private Path path;
+    private FileChannel channel;
     private AdvisedFile file;
     private MappedPages pages;
     private FreezeGate gate;
@@ -26,8 +40,9 @@ final class PagePreparer implements AutoCloseable {
     }
 
     /** Switches to another file. */
-    void begin(final Path path, final MappedPages mapped, final FreezeGate fileGate) {
+    void begin(final Path newPath, final MappedPages mapped, final FreezeGate fileGate) {
         close();
+        path = newPath;
         file = new AdvisedFile(path);
         pages = mapped;
         gate = fileGate;
@@ -48,10 +63,14 @@ final class PagePreparer implements AutoCloseable {
         if (length <= 0) {
             return;
         }
-        file.willNeed(from, length); // allocates small pages, in one call
-        gate.pass();
-        pages.makeWritable(from, from + length); // The write that needs these pages reports a failure.
         end = from + length;
+        if (batchBytes >= FOLIO_BYTES && zeroing.writesInPlace()) {
+            allocateFolios(from);
+        } else {
+            file.willNeed(from, length); // allocates single pages, in one call
+            gate.pass();
+            pages.makeWritable(from, end); // The write that needs these pages reports a failure.
+        }
         if (isFlushAwaited && zeroing.allows(batchBytes, used)) {
             zeroing.beforeWrite();
             file.writeBack(from, length);
@@ -59,8 +78,27 @@ final class PagePreparer implements AutoCloseable {
         }
     }
 
+    /** Overwrites the zeros up to {@link #end} with zeros, because only a write can choose the size of a folio. */
+    private void allocateFolios(final long from) {
+        try {
+            if (channel == null) {
+                channel = FileChannel.open(path, StandardOpenOption.WRITE);
+            }
+            if (channel.size() < end) {
+                return; // Another process has truncated the file. Extending it would hide that from the next append.
+            }
+            for (long offset = from; offset < end; ) {
+                final long length = Math.min(end - offset, FOLIO_BYTES - offset % FOLIO_BYTES);
+                offset += channel.write(zeros.clear().limit((int) length), offset);
+            }
+        } catch (final IOException e) {
+            // The write that needs these pages reports the failure.
+        }
+    }
+
     @Override
     public void close() {
-        CloseHelper.quietClose(file);
+        CloseHelper.quietCloseAll(file, channel);
+        channel = null;
     }
 }

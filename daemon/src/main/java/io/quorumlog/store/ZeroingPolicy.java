@@ -64,6 +64,10 @@ final class ZeroingPolicy {
         }
     }
 
+    boolean writesInPlace() {
+        return writesInPlace;
+    }
+
     void onNewFile() {
         pausedUntil = 0;
     }

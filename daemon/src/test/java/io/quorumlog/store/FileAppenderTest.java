@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,44 @@ final class FileAppenderTest {
                 failure.getMessage());
         assertEquals(stored, fixture.stream.writtenPosition());
         assertSame(failure, assertThrows(StorageException.class, fixture::close));
+    }
+
+    @Test
+    void preparingPagesDoesNotHideATruncation() throws IOException {
+        final StoreFixture fixture = new StoreFixture(directory).open();
+        fixture.append(1, PagePreparer.FOLIO_BYTES);
+        final long bytes = fixture.stream.write();
+        try (FileChannel channel = FileChannel.open(fixture.file(1), WRITE)) {
+            channel.truncate(FileSpace.roundUp(StoreFormat.FIRST_RECORD));
+        }
+
+        fixture.stream.prepare(bytes, true);
+
+        fixture.append(2, 100);
+        final StorageException failure = assertThrows(StorageException.class, fixture.stream::write);
+        assertTrue(failure.getMessage().endsWith("another process has truncated it"), failure::getMessage);
+        assertThrows(StorageException.class, fixture::close);
+    }
+
+    @Test
+    void preparingPagesAfterBatchesOfAnySizeChangesNoRecord() {
+        final int[] sizes = {1, 100, PagePreparer.FOLIO_BYTES, 3, 3 * ZeroingPolicy.PORTION_BYTES / 2, 50_001};
+        final List<Long> positions = new ArrayList<>();
+        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+            for (int i = 0; i < 5 * sizes.length; i++) {
+                positions.add(fixture.append(i + 1L, sizes[i % sizes.length]));
+                fixture.space.maintain();
+                final long bytes = fixture.stream.write();
+                if (i > sizes.length) { // The first records overtake the prepared pages.
+                    fixture.stream.prepare(bytes + PagePreparer.FOLIO_BYTES * (i % 2L), true);
+                }
+            }
+        }
+        try (StoreFixture fixture = new StoreFixture(directory).open()) {
+            for (int i = 0; i < positions.size(); i++) {
+                assertTrue(fixture.holds(positions.get(i), i + 1L, sizes[i % sizes.length]), "entry " + (i + 1));
+            }
+        }
     }
 
     @Test
