@@ -14,6 +14,7 @@ import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.bytes.PointerBytesStore;
 import net.openhft.chronicle.queue.ExcerptAppender;
 import org.agrona.CloseHelper;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -98,9 +99,12 @@ final class MappedWritePath implements WritePath {
     }
 
     private boolean isStored(final int from, final int to) {
+        final long stored = mapping.addressOffset();
+        final long expected = buffer.addressOffset();
+        // This read checks the bounds for the whole loop.
         long difference = mapping.getInt(to - Integer.BYTES) ^ buffer.getInt(to - Integer.BYTES);
         for (int offset = from; offset <= to - Long.BYTES; offset += Long.BYTES) {
-            difference |= mapping.getLong(offset) ^ buffer.getLong(offset);
+            difference |= UnsafeApi.getLong(stored + offset) ^ UnsafeApi.getLong(expected + offset);
         }
         return difference == 0;
     }
