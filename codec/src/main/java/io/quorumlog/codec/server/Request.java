@@ -26,6 +26,7 @@ public final class Request {
 
     private static final int FEW_ARGUMENTS = 8;
     private static final int MAX_LONG_DIGITS = 19;
+    private static final long ZEROS = 0x3030_3030_3030_3030L; // eight times the character 0
 
     private DirectBuffer buffer;
     private int start;
@@ -149,31 +150,45 @@ public final class Request {
     public long argumentAsLong(int i, int prefixLength) {
         int length = argumentLength(i) - prefixLength;
         int offset = argumentOffset(i) + prefixLength;
-        if (length == 0 || length > MAX_LONG_DIGITS || (length > 1 && buffer.getByte(offset) == '0')) {
+        if (length <= 0 || length > MAX_LONG_DIGITS) {
             return NOT_A_NUMBER;
         }
-        long value = 0;
-        int k = 0;
-        for (; k + Long.BYTES <= length; k += Long.BYTES) {
-            long digits = eightDigits(buffer.getLong(offset + k, LITTLE_ENDIAN));
-            if (digits == NOT_A_NUMBER) {
-                return NOT_A_NUMBER;
-            }
-            value = value * 100_000_000 + digits;
+        int leading = (length - 1) % Long.BYTES + 1; // Whole groups of eight digits follow these.
+        long first = characters(offset, leading);
+        if (length > 1 && (byte) first == '0') {
+            return NOT_A_NUMBER;
         }
-        for (; k < length; k++) {
-            int digit = buffer.getByte(offset + k) - '0';
-            if (digit < 0 || digit > 9) {
-                return NOT_A_NUMBER;
-            }
-            value = value * 10 + digit;
+        long high = eightDigits((first ^ ZEROS) << (Long.SIZE - leading * Byte.SIZE));
+        if (length <= Long.BYTES) {
+            return high;
         }
-        return value < 0 ? NOT_A_NUMBER : value; // 19 digits reach 10^19 - 1 < 2^64: an overflow shows in the sign
+        long low = eightDigits(buffer.getLong(offset + length - Long.BYTES, LITTLE_ENDIAN) ^ ZEROS);
+        if (length > 2 * Long.BYTES) {
+            high = join(high, eightDigits(buffer.getLong(offset + leading, LITTLE_ENDIAN) ^ ZEROS));
+        }
+        return join(high, low);
     }
 
-    /** Converts eight characters at once, the first in the lowest byte. Every APPENDONCE has an ID of about 16 digits. */
-    private static long eightDigits(long characters) {
-        long digits = characters ^ 0x3030_3030_3030_3030L;
+    /** Returns a word that starts with up to eight characters, the first in the lowest byte. Its rest is undefined. */
+    private long characters(int offset, int count) {
+        if (offset + Long.BYTES <= buffer.capacity()) {
+            return buffer.getLong(offset, LITTLE_ENDIAN);
+        }
+        long word = 0;
+        for (int k = 0; k < count; k++) {
+            word |= (buffer.getByte(offset + k) & 0xFFL) << (k * Byte.SIZE);
+        }
+        return word;
+    }
+
+    /** Appends eight digits to a number. 19 digits reach 10^19 - 1 < 2^64, so an overflow shows in the sign. */
+    private static long join(long high, long low) {
+        long value = high * 100_000_000 + low;
+        return (high | low | value) < 0 ? NOT_A_NUMBER : value;
+    }
+
+    /** Converts eight digit values at once, the first in the lowest byte. Every APPENDONCE has an ID of about 16 digits. */
+    private static long eightDigits(long digits) {
         if (((digits | (digits + 0x0606_0606_0606_0606L)) & 0xF0F0_F0F0_F0F0_F0F0L) != 0) {
             return NOT_A_NUMBER; // a byte is above 9
         }

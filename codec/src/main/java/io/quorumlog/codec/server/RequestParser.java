@@ -400,17 +400,19 @@ public final class RequestParser {
      */
     private int shortBulks(DirectBuffer buffer, int offset, int from, int limit) {
         int index = from;
-        while (argumentsLeft > 1 && !skipping && limit - index > Long.BYTES && buffer.getByte(index) == '$') {
-            int first = buffer.getByte(index + 1) - '0';
-            int second = buffer.getByte(index + 2) - '0';
+        while (argumentsLeft > 1 && !skipping && limit - index > Long.BYTES) {
+            long header = buffer.getLong(index, LITTLE_ENDIAN);
+            int first = (byte) (header >>> Byte.SIZE) - '0';
+            int second = (byte) (header >>> 2 * Byte.SIZE) - '0';
             boolean hasTwoDigits = first > 0 && second >= 0 && second <= 9;
             int body = index + (hasTwoDigits ? 5 : 4);
             int length = hasTwoDigits ? 10 * first + second : first;
             int end = body + length + 2;
-            if (first < 0
+            if ((byte) header != '$'
+                    || first < 0
                     || first > 9
                     || end >= limit
-                    || buffer.getShort(body - 2, LITTLE_ENDIAN) != CR_LF
+                    || (short) (header >>> (body - 2 - index) * Byte.SIZE) != CR_LF
                     || buffer.getShort(end - 2, LITTLE_ENDIAN) != CR_LF
                     || end - offset + (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES > maxRequestBytes) {
                 break;
