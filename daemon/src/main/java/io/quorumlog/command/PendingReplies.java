@@ -1,7 +1,5 @@
 package io.quorumlog.command;
 
-import java.util.Arrays;
-
 /**
  * One connection's requests whose outcome is not known yet, in a ring of slots. Replies leave only from its head, so none
  * overtakes another, whatever leader changes lie between them. The ring grows up to its own bound, or as far as the bound on
@@ -12,6 +10,13 @@ public final class PendingReplies {
 
     /** Slots that every connection may have, whatever the others have. */
     private static final int GUARANTEED_CAPACITY = 64;
+
+    private static final int NUMBER = 0;
+    private static final int TERM = 1;
+    private static final int PLAIN_WIDTH = 2;
+    private static final int FIRST_DETAIL = 2;
+    private static final int SECOND_DETAIL = 3;
+    private static final int DETAILED_WIDTH = 4;
 
     private static final Completion[] NO_COMPLETIONS = {};
     private static final long[] NO_VALUES = {};
@@ -31,10 +36,8 @@ public final class PendingReplies {
     private final int maxCapacity;
     private final ReplySlots slots;
     private Completion[] completions = NO_COMPLETIONS;
-    private long[] numbers = NO_VALUES;
-    private long[] terms = NO_VALUES;
-    private long[] firstDetails = NO_VALUES; // allocated with the first slot that has details
-    private long[] secondDetails = NO_VALUES;
+    private long[] values = NO_VALUES; // A slot's values are adjacent, so that they share a cache line.
+    private int width = PLAIN_WIDTH; // values per slot; grows with the first slot that has details
     private long head; // slot n is at n & (capacity - 1)
     private long tail;
     private long deadlineNs = Long.MAX_VALUE;
@@ -59,10 +62,8 @@ public final class PendingReplies {
     public void release() {
         slots.release(completions.length);
         completions = NO_COMPLETIONS;
-        numbers = NO_VALUES;
-        terms = NO_VALUES;
-        firstDetails = NO_VALUES;
-        secondDetails = NO_VALUES;
+        values = NO_VALUES;
+        width = PLAIN_WIDTH;
         head = 0;
         tail = 0;
     }
@@ -84,18 +85,17 @@ public final class PendingReplies {
         }
         final int slot = slot(tail++);
         completions[slot] = completion;
-        numbers[slot] = number;
-        terms[slot] = term;
+        values[slot * width + NUMBER] = number;
+        values[slot * width + TERM] = term;
     }
 
     /** Gives the request that was just added two more values. */
     public void addDetails(final long first, final long second) {
-        if (firstDetails.length == 0) {
-            firstDetails = new long[completions.length];
-            secondDetails = new long[completions.length];
+        if (width == PLAIN_WIDTH) {
+            resize(completions.length, DETAILED_WIDTH);
         }
-        firstDetails[slot(tail - 1)] = first;
-        secondDetails[slot(tail - 1)] = second;
+        values[slot(tail - 1) * width + FIRST_DETAIL] = first;
+        values[slot(tail - 1) * width + SECOND_DETAIL] = second;
     }
 
     /** Answers, in order, all requests that are decided. It stops while the client does not read, which bounds the output. */
@@ -115,19 +115,19 @@ public final class PendingReplies {
     // The oldest request, for its completion.
 
     public long number() {
-        return numbers[slot(head)];
+        return values[slot(head) * width + NUMBER];
     }
 
     public long term() {
-        return terms[slot(head)];
+        return values[slot(head) * width + TERM];
     }
 
     public long firstDetail() {
-        return firstDetails[slot(head)];
+        return values[slot(head) * width + FIRST_DETAIL];
     }
 
     public long secondDetail() {
-        return secondDetails[slot(head)];
+        return values[slot(head) * width + SECOND_DETAIL];
     }
 
     /** Whether this node still leads the term in which it accepted the request. */
@@ -183,29 +183,25 @@ public final class PendingReplies {
         return (int) position & (completions.length - 1);
     }
 
-    /** Doubles the ring, and moves its head to slot 0. */
     private void grow() {
         final int capacity = Math.min(maxCapacity, Math.max(FIRST_CAPACITY, 2 * completions.length));
         slots.take(capacity - completions.length);
-        final int first = completions.length == 0 ? 0 : slot(head);
-        final Completion[] unrolled = Arrays.copyOf(completions, capacity);
-        System.arraycopy(completions, first, unrolled, 0, completions.length - first);
-        System.arraycopy(completions, 0, unrolled, completions.length - first, first);
-        numbers = unrolled(numbers, first, capacity);
-        terms = unrolled(terms, first, capacity);
-        if (firstDetails.length > 0) {
-            firstDetails = unrolled(firstDetails, first, capacity);
-            secondDetails = unrolled(secondDetails, first, capacity);
-        }
-        completions = unrolled;
-        tail -= head;
-        head = 0;
+        resize(capacity, width);
     }
 
-    private static long[] unrolled(final long[] ring, final int first, final int capacity) {
-        final long[] unrolled = new long[capacity];
-        System.arraycopy(ring, first, unrolled, 0, ring.length - first);
-        System.arraycopy(ring, 0, unrolled, ring.length - first, first);
-        return unrolled;
+    /** Copies the requests to a new ring, with its head at slot 0. */
+    private void resize(final int capacity, final int newWidth) {
+        final Completion[] newCompletions = new Completion[capacity];
+        final long[] newValues = new long[capacity * newWidth];
+        for (int i = 0; i < tail - head; i++) {
+            final int slot = slot(head + i);
+            newCompletions[i] = completions[slot];
+            System.arraycopy(values, slot * width, newValues, i * newWidth, width);
+        }
+        completions = newCompletions;
+        values = newValues;
+        width = newWidth;
+        tail -= head;
+        head = 0;
     }
 }
