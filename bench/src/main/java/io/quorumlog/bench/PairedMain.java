@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code scripts/bench paired}: resolves differences of a few percent. The slices are so short that both loads meet the
- * same machine, and their connections stay open, so that connecting and registering writers are not measured.
+ * same machine, and connecting and registering writers are not measured.
  */
 @Command(
         name = "scripts/bench paired",
@@ -25,6 +25,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class PairedMain implements Callable<Integer> {
     private static final int MEMBERS = 3;
+    private static final int PAIRS_PER_CONNECTION = 50;
+    private static final int WARM_UP_PAIRS = 3;
     private static final List<ClientLoad> LOADS = ClientLoad.GROUPS.stream()
             .flatMap(List::stream)
             .filter(load -> !load.hasFixedRate())
@@ -93,6 +95,18 @@ final class PairedMain implements Callable<Integer> {
         return 0;
     }
 
+    /** The order must alternate, because a thousand connections can be several percent faster for being opened first. */
+    private static void reconnect(final Slices earlier, final Slices later, final long sliceNs) throws IOException {
+        earlier.close();
+        later.close();
+        earlier.connect();
+        later.connect();
+        for (int i = 0; i < WARM_UP_PAIRS; i++) {
+            earlier.warmUp(sliceNs);
+            later.warmUp(sliceNs);
+        }
+    }
+
     /** @param other null to compare with APPENDONCE */
     private void run(final ClientLoad load, final LocalCluster own, final LocalCluster other) throws IOException {
         final long sliceNs = TimeUnit.MILLISECONDS.toNanos(sliceMs);
@@ -111,6 +125,10 @@ final class PairedMain implements Callable<Integer> {
             // A fixed order could coincide with periodic work, such as starting a new log file.
             final Random random = new Random();
             for (int pair = 0; pair < pairs; pair++) {
+                if (pair > 0 && pair % PAIRS_PER_CONNECTION == 0) {
+                    final boolean isReversed = pair / PAIRS_PER_CONNECTION % 2 == 1;
+                    reconnect(isReversed ? second : first, isReversed ? first : second, sliceNs);
+                }
                 final boolean isSwapped = random.nextBoolean();
                 (isSwapped ? second : first).measure(sliceNs);
                 (isSwapped ? first : second).measure(sliceNs);

@@ -2,6 +2,7 @@ package io.quorumlog.bench;
 
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +15,13 @@ final class Slices implements AutoCloseable {
 
     private static final double NORMAL_QUANTILE_975 = 1.96;
 
-    private final ClosedLoop loop;
+    private final InetSocketAddress address;
+    private final ClientLoad load;
+    private final Append append;
     private final List<ProcessHandle> processes;
     private final long[] cpuNs;
     private final List<Double> rates = new ArrayList<>();
+    private ClosedLoop loop;
     private long appends;
 
     Slices(final LocalCluster cluster, final ClientLoad load, final Append append) throws IOException {
@@ -25,7 +29,15 @@ final class Slices implements AutoCloseable {
         processes = new ArrayList<>(cluster.processesFrom(leader));
         processes.add(ProcessHandle.current());
         cpuNs = new long[processes.size()];
-        loop = new ClosedLoop(cluster.address(leader), Access.ANONYMOUS, load.writers(), load.inFlight(), append);
+        address = cluster.address(leader);
+        this.load = load;
+        this.append = append;
+        connect();
+    }
+
+    /** Opens the connections, at first or after {@link #close}. */
+    void connect() throws IOException {
+        loop = new ClosedLoop(address, Access.ANONYMOUS, load.writers(), load.inFlight(), append);
     }
 
     /** Runs a slice that does not count. */

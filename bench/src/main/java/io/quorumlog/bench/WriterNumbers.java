@@ -16,6 +16,8 @@ final class WriterNumbers {
     private final int numberEnd;
 
     private long started;
+    private long cachedHundreds;
+    private long cachedDigits;
 
     WriterNumbers(final Append append, final int payloadBytes) {
         requestBytes = append.request().length;
@@ -38,13 +40,25 @@ final class WriterNumbers {
         final int limit = requests.limit();
         requests.limit(requests.capacity());
         long number = FIRST + started - requestsBefore(requests.position());
-        for (int start = 0; start < limit; start += requestBytes) {
-            long rest = number++;
-            for (int digit = 1; digit <= DIGITS; digit++, rest /= 10) {
-                requests.put(start + numberEnd - digit, (byte) ('0' + (rest % 10)));
-            }
+        for (int start = 0; start < limit; start += requestBytes, number++) {
+            requests.putLong(start + numberEnd - DIGITS, leadingDigits(number / 100));
+            requests.put(start + numberEnd - 2, (byte) ('0' + (number / 10 % 10)));
+            requests.put(start + numberEnd - 1, (byte) ('0' + (number % 10)));
         }
         requests.limit(limit);
+    }
+
+    /** Eight digits in big-endian order. They are cached, because the load takes its CPU time from the nodes. */
+    private long leadingDigits(final long hundreds) {
+        if (hundreds != cachedHundreds) {
+            cachedHundreds = hundreds;
+            cachedDigits = 0;
+            long rest = hundreds;
+            for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE, rest /= 10) {
+                cachedDigits |= ('0' + (rest % 10)) << shift;
+            }
+        }
+        return cachedDigits;
     }
 
     /** The bytes between these positions were sent. */
