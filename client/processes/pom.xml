@@ -13,5 +13,13 @@
 
   <artifactId>quorumlog-processes</artifactId>
   <name>quorumlog processes</name>
-  <description>Nodes as child processes: what quorumlog-test and the daemon's own tests share.</description>
+  <description>Nodes as processes: what scripts/cluster, quorumlog-test, the benchmarks and the system tests share.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
 </project>

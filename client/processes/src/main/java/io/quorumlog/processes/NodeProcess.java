@@ -1,6 +1,7 @@
 package io.quorumlog.processes;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -31,6 +32,28 @@ public final class NodeProcess implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Starts a node that outlives this process, Ctrl-C and a closed terminal. A shell replaces itself with the node,
+     * because Java can neither make a child ignore signals nor give it arbitrary bytes. Both texts are shell syntax, with
+     * one byte per character.
+     *
+     * @param setup commands that set the environment
+     * @param command the node's command, which appends its output to {@code output}
+     */
+    public static NodeProcess startDetached(final Path output, final String setup, final String command)
+            throws IOException {
+        final NodeProcess node = new NodeProcess(
+                new ProcessBuilder("sh")
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start(),
+                output);
+        try (OutputStream script = node.process.getOutputStream()) {
+            script.write(("trap '' INT QUIT\n" + setup + "exec nohup " + command + " </dev/null\n")
+                    .getBytes(StandardCharsets.ISO_8859_1));
+        }
+        return node;
     }
 
     public ProcessHandle handle() {
@@ -113,10 +136,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Sends a signal by its name. */
     public void signal(final String name) {
         try {
-            new ProcessBuilder("kill", "-s", name, Long.toString(pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
+            new OsProcess(pid()).signal(name);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         } catch (final InterruptedException e) {

@@ -1,2 +1,2 @@
-/** Nodes as child processes: what {@code quorumlog-test} and the daemon's own tests share. */
+/** Starts and signals nodes, for {@code scripts/cluster}, {@code quorumlog-test}, the benchmarks and the system tests. */
 package io.quorumlog.processes;

@@ -5,6 +5,7 @@ import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.cli.members.MemberList;
 import io.quorumlog.client.cli.members.MembershipChange;
 import io.quorumlog.client.cli.members.Progress;
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

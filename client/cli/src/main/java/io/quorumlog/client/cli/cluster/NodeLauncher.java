@@ -1,15 +1,16 @@
 package io.quorumlog.client.cli.cluster;
 
+import io.quorumlog.processes.NodeProcess;
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Starts nodes that outlive this process and its terminal, and records their settings and process IDs. */
+/** Works out the settings of a node, starts it, and records those settings and its process ID. */
 final class NodeLauncher {
     private static final String HTTP = "QUORUMLOG_HTTP";
     private static final int HTTP_PORT_OFFSET = 1000;
@@ -18,7 +19,6 @@ final class NodeLauncher {
     private final DataDirectory data;
     private final Topology topology;
     private final Environment environment;
-    private final Terminal terminal;
     private final SettingChanges changes;
 
     NodeLauncher(Installation installation, Topology topology, Environment environment, Terminal terminal) {
@@ -26,12 +26,11 @@ final class NodeLauncher {
         this.data = installation.data();
         this.topology = topology;
         this.environment = environment;
-        this.terminal = terminal;
         this.changes = new SettingChanges(terminal);
     }
 
     /** @param restoreSettings whether the node's last settings apply where the environment has none */
-    OsProcess launch(int id, boolean restoreSettings) throws IOException, InterruptedException {
+    OsProcess launch(int id, boolean restoreSettings) throws IOException {
         if (!Files.isDirectory(data.node(id))) {
             Files.createDirectories(
                     data.node(id), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---")));
@@ -47,13 +46,10 @@ final class NodeLauncher {
         }
         saved.write(id, settings);
 
-        Subprocess shell = Subprocess.run(List.of("sh"), script(id, variables(id, settings)));
-        terminal.err().print(RawText.decode(shell.errors()));
-        if (!shell.text().matches("[0-9]+")) {
-            throw CommandException.failure("could not start node " + id + ": sh exited with status " + shell.status());
-        }
-        Files.writeString(data.pidFile(id), shell.text() + "\n");
-        return new OsProcess(Long.parseLong(shell.text()));
+        long pid = NodeProcess.startDetached(data.log(id), exports(variables(id, settings)), command(id))
+                .pid();
+        Files.writeString(data.pidFile(id), pid + "\n");
+        return new OsProcess(pid);
     }
 
     private Map<String, String> variables(int id, Map<String, String> settings) {
@@ -67,17 +63,16 @@ final class NodeLauncher {
         return variables;
     }
 
-    /**
-     * A shell starts the node, because Java can neither make a child ignore signals nor give it arbitrary bytes. A
-     * background job ignores Ctrl-C, and nohup ignores a closed terminal. Every step is an exec, so $! is the node.
-     */
-    private String script(int id, Map<String, String> variables) {
+    private static String exports(Map<String, String> variables) {
         StringBuilder script = new StringBuilder("unset QUORUMLOG_USER QUORUMLOG_PASSWORD QUORUMLOG_TLS\n");
         Environment.JVM_OPTIONS.forEach(name -> script.append("unset " + Environment.HIDDEN_PREFIX + name + "\n"));
         variables.forEach((name, value) -> script.append("export " + name + "=" + ShellSyntax.quote(value) + "\n"));
-        return script + "(exec nohup sh " + quote(installation.nodeScript()) + " --node-id " + id + " "
-                + topology.clusterFlags(id) + " --data-dir " + quote(data.node(id)) + ") </dev/null >>"
-                + quote(data.log(id)) + " 2>&1 &\necho $!\n";
+        return script.toString();
+    }
+
+    private String command(int id) {
+        return "sh " + quote(installation.nodeScript()) + " --node-id " + id + " " + topology.clusterFlags(id)
+                + " --data-dir " + quote(data.node(id)) + " >>" + quote(data.log(id)) + " 2>&1";
     }
 
     private static String quote(Path path) {

@@ -1,5 +1,6 @@
 package io.quorumlog.client.cli.cluster;
 
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.quorumlog.client.cli.cluster;
 
 import io.quorumlog.client.internal.Deadlines;
+import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
