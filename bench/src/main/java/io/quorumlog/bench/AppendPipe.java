@@ -2,7 +2,6 @@ package io.quorumlog.bench;
 
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
-import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.tls.TlsStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -74,8 +73,7 @@ final class AppendPipe implements AutoCloseable {
         counts = new int[BitUtil.findNextPositivePowerOfTwo(mostInFlight)];
         sentNs = new long[counts.length];
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
-        final NodeConnection connection =
-                NodeConnection.open(new ServerAddress(leader.getHostString(), leader.getPort()), access, deadlineNs);
+        final NodeConnection connection = NodeQuery.connect(leader, access, PATIENCE_NS);
         try {
             if (access.isSomebody()) {
                 connection.greet(deadlineNs); // which logs in

@@ -1,12 +1,11 @@
 package io.quorumlog.bench;
 
-import java.io.EOFException;
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +20,7 @@ final class Asker implements AutoCloseable {
     private static final long PAUSE_NS = 250_000;
     private static final long SLEEP_NS = 50_000;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final byte[] REQUEST = Requests.of("APPEND", "asked");
 
     private final List<Asked> members = new ArrayList<>();
 
@@ -46,48 +46,37 @@ final class Asker implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         for (final Asked member : members) {
-            member.channel.close();
+            member.connection.close();
         }
     }
 
     /** A member, and the one append that it has been asked for. */
     private static final class Asked {
-        private final SocketChannel channel;
-        private final ByteBuffer request =
-                ByteBuffer.wrap("*2\r\n$6\r\nAPPEND\r\n$5\r\nasked\r\n".getBytes(StandardCharsets.US_ASCII));
-        private final ByteBuffer reply = ByteBuffer.allocate(1024);
+        private final NodeConnection connection;
         private boolean isAsked;
         private boolean isPausing;
         private long refusedNs;
 
         Asked(final InetSocketAddress address) throws IOException {
-            channel = SocketChannel.open(address);
-            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            channel.configureBlocking(false);
+            connection = NodeQuery.connect(address, Access.ANONYMOUS, PATIENCE_NS);
         }
 
         /** Asks, or looks for the reply. Returns whether there is an acknowledgement. */
         boolean poll(final long nowNs) throws IOException {
             if (!isAsked && !(isPausing && nowNs - refusedNs < PAUSE_NS)) {
-                channel.write(request.rewind());
-                reply.clear();
+                connection.send(REQUEST, nowNs + PATIENCE_NS);
                 isAsked = true;
             }
-            if (!isAsked) {
-                return false;
-            }
-            if (channel.read(reply) < 0) {
-                throw new EOFException("a member that should run has closed the connection");
-            }
-            if (reply.position() == 0 || reply.get(reply.position() - 1) != '\n') {
+            final Reply reply = isAsked && connection.read() ? connection.nextReply() : null;
+            if (reply == null) {
                 return false;
             }
             isAsked = false;
             isPausing = true;
             refusedNs = nowNs;
-            return reply.get(0) == ':';
+            return reply instanceof Reply.Number;
         }
     }
 }

@@ -1,121 +1,72 @@
 package io.quorumlog.bench;
 
-import java.io.EOFException;
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-/**
- * Reads the entries of a log over one connection, from the first to the last and again, and does nothing with them.
- * Payloads are skipped. One thread; allocates one request for thousands of entries.
- */
+/** Reads the entries of a log over one connection, from the first to the last and again, and discards them. One thread. */
 final class EntryStream implements AutoCloseable {
-    private static final int BUFFER_BYTES = 256 * 1024;
-    private static final int ENTRIES_A_READ = 10_000;
-    private static final int CR_LF = 2;
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final String ENTRIES_PER_READ = "10000";
 
-    private final SocketChannel channel;
+    private final NodeConnection connection;
     private final boolean isTail;
     private final long lastIndex;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    private long available; // entries received and not taken
+    private long index; // of the entry received last
+    private int available; // entries received and not taken
 
-    private boolean isAsked;
-    private long missing; // entries left of a READ's array; negative while that is not known
-    private byte type; // type of the current line; 0 at its start
-    private long number;
-    private int fields; // numbers read of the current entry
-    private long index; // index of the entry read last
-    private long toSkip; // bytes left of a payload and its line end
-
-    /** @param lastIndex index of the log's last entry; after it, reading begins anew */
+    /** @param lastIndex index of the log's last entry; after it, reading starts over */
     EntryStream(final InetSocketAddress member, final boolean isTail, final long lastIndex) throws IOException {
         this.isTail = isTail;
         this.lastIndex = lastIndex;
-        channel = SocketChannel.open(member);
+        index = lastIndex;
+        connection = NodeQuery.connect(member, Access.ANONYMOUS, TIMEOUT_NS);
     }
 
     /** Takes one entry, and waits until there is one. */
     void awaitEntry() throws IOException {
-        while (available == 0) {
-            if (!isAsked) {
-                ask();
-            }
-            buffer.clear();
-            final int length = channel.read(buffer);
-            if (length < 0) {
-                throw new EOFException("the node has closed the connection");
-            }
-            receive(length);
+        if (available == 0) {
+            final List<Reply> entries = isTail ? List.of(tail()) : read();
+            available = entries.size();
+            index = ((Reply.Number) values(entries.get(available - 1)).get(0)).value();
         }
         available--;
     }
 
-    private void ask() throws IOException {
-        final long from = index == lastIndex ? 1 : index + 1;
-        final String request = isTail ? "TAIL " + from : "READ " + from + " COUNT " + ENTRIES_A_READ;
-        channel.write(ByteBuffer.wrap((request + "\r\n").getBytes(StandardCharsets.US_ASCII)));
-        isAsked = true;
-        missing = -1;
+    private Reply tail() throws IOException {
+        if (index == lastIndex) {
+            send("TAIL", "1"); // This also ends the previous TAIL.
+        }
+        Reply reply = connection.nextReply();
+        while (reply == null || reply instanceof Reply.Simple) {
+            reply = connection.receive(System.nanoTime() + TIMEOUT_NS);
+        }
+        return reply;
     }
 
-    private void receive(final int length) {
-        int i = 0;
-        while (i < length) {
-            if (toSkip > 0) {
-                final long skipped = Math.min(toSkip, length - i);
-                i += (int) skipped;
-                toSkip -= skipped;
-                if (toSkip == 0) {
-                    onEntry();
-                }
-                continue;
-            }
-            final byte b = buffer.get(i++);
-            if (type == 0) {
-                type = b;
-                number = 0;
-            } else if (b == '\n') {
-                onLine();
-                type = 0;
-            } else if (b >= '0' && b <= '9') {
-                number = number * 10 + b - '0';
-            }
-        }
+    private List<Reply> read() throws IOException {
+        send("READ", Long.toString(index == lastIndex ? 1 : index + 1), "COUNT", ENTRIES_PER_READ);
+        return values(connection.receive(System.nanoTime() + TIMEOUT_NS));
     }
 
-    private void onLine() {
-        switch (type) {
-            case '*' -> {
-                if (!isTail && missing < 0) {
-                    missing = number;
-                }
-            }
-            case ':' -> {
-                if (fields++ == 0) {
-                    index = number;
-                }
-            }
-            case '$' -> toSkip = number + CR_LF;
-            case '+' -> {}
-            default -> throw new IllegalStateException("the node refuses to read");
-        }
+    private void send(final String... words) throws IOException {
+        connection.send(Requests.of(words), System.nanoTime() + TIMEOUT_NS);
     }
 
-    private void onEntry() {
-        available++;
-        fields = 0;
-        missing--;
-        // A tail does not end by itself: the next request ends it.
-        if (isTail ? index == lastIndex : missing == 0) {
-            isAsked = false;
+    private static List<Reply> values(final Reply reply) throws IOException {
+        if (reply instanceof Reply.Array array && !array.values().isEmpty()) {
+            return array.values();
         }
+        throw new IOException("the node sent no entries: " + reply);
     }
 
     @Override
-    public void close() throws IOException {
-        channel.close();
+    public void close() {
+        connection.close();
     }
 }

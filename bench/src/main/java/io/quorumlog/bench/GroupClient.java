@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
-import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,10 +27,7 @@ final class GroupClient implements AutoCloseable {
 
     GroupClient(final InetSocketAddress address, final String stream) throws IOException {
         this.stream = stream;
-        connection = NodeConnection.open(
-                new ServerAddress(address.getHostString(), address.getPort()),
-                Access.ANONYMOUS,
-                System.nanoTime() + PATIENCE_NS);
+        connection = NodeQuery.connect(address, Access.ANONYMOUS, PATIENCE_NS);
     }
 
     static byte[] createRequest(final String stream) {

@@ -7,6 +7,7 @@ import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.codec.resp.Reply;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -28,9 +29,14 @@ final class NodeQuery implements AutoCloseable {
         this(address, Access.ANONYMOUS, TIMEOUT_NS);
     }
 
-    private NodeQuery(final InetSocketAddress address, final Access access, final long timeoutNs) throws IOException {
+    NodeQuery(final InetSocketAddress address, final Access access, final long timeoutNs) throws IOException {
         this.timeoutNs = timeoutNs;
-        connection = NodeConnection.open(
+        connection = connect(address, access, timeoutNs);
+    }
+
+    static NodeConnection connect(final InetSocketAddress address, final Access access, final long timeoutNs)
+            throws IOException {
+        return NodeConnection.open(
                 new ServerAddress(address.getHostString(), address.getPort()), access, System.nanoTime() + timeoutNs);
     }
 
@@ -41,6 +47,25 @@ final class NodeQuery implements AutoCloseable {
 
     Reply receive() throws IOException {
         return connection.receive(System.nanoTime() + timeoutNs);
+    }
+
+    /** Sends requests as one pipeline, and returns the last reply. An error reply is an exception. */
+    Reply ask(final List<String> requests) throws IOException {
+        final ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        requests.forEach(request -> frames.writeBytes(Requests.of(request.split(" "))));
+        connection.send(frames.toByteArray(), System.nanoTime() + timeoutNs);
+        Reply last = null;
+        for (int i = 0; i < requests.size(); i++) {
+            last = receive();
+            if (last instanceof Reply.Failure failure) {
+                throw new IOException(connection.address() + " replied " + failure.text());
+            }
+        }
+        return last;
+    }
+
+    Reply ask(final String request) throws IOException {
+        return ask(List.of(request));
     }
 
     @Override

@@ -1,17 +1,24 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +37,7 @@ import picocli.CommandLine.Spec;
 final class SizingMain implements Callable<Integer> {
     private static final String VALUE = "v".repeat(100);
     private static final int PIPELINE = 4000;
+    private static final int LINES_PER_MESSAGE = 8;
     private static final int SAMPLES = 2000;
     private static final int FILLER_BYTES = 16 * 1024;
     private static final int MIB = 1024 * 1024;
@@ -81,21 +89,20 @@ final class SizingMain implements Callable<Integer> {
     private static void measure(final int streams, final int messages) throws IOException {
         final String[] settings = streams > 100_000 ? new String[] {"--table-bytes=256MiB"} : new String[0];
         try (LocalCluster node = LocalCluster.launch(1, settings)) {
-            try (BlockingPipe pipe = new BlockingPipe(node.address(1))) {
-                for (int i = 0; i < messages; i++) {
-                    pipe.send("XADD", name(i % streams), "*", "f", VALUE);
-                    if (i % PIPELINE == PIPELINE - 1) {
-                        pipe.drain();
-                    }
+            try (NodeQuery query = connect(node)) {
+                for (int first = 0; first < messages; first += PIPELINE) {
+                    query.ask(IntStream.range(first, Math.min(messages, first + PIPELINE))
+                            .mapToObj(i -> "XADD " + name(i % streams) + " * f " + VALUE)
+                            .toList());
                 }
-                pipe.drain();
             }
             final long writingKib = figure(process(node).resolve("status"), "VmHWM:");
             final long startNs = restart(node);
-            try (BlockingPipe pipe = new BlockingPipe(node.address(1))) {
-                final long[] latencies = latencies(pipe, streams);
-                final long read = pipe.ask("XRANGE", name(0), "-", "+");
+            try (NodeQuery query = connect(node)) {
+                final long[] latencies = latencies(query, streams);
+                final long read = ((Reply.Number) query.ask("XLEN " + name(0))).value();
                 checkCount(read, (messages + streams - 1L) / streams);
+                readInOneReply(node, (int) read);
                 print(
                         "%,d streams, %,d messages: peak memory %d MiB writing, %d MiB after a restart and reading;"
                                 + " served after %.1f s; XRANGE COUNT 10 median %.2f ms, p99 %.2f ms; %,d in one reply",
@@ -111,6 +118,24 @@ final class SizingMain implements Callable<Integer> {
         }
     }
 
+    private static NodeQuery connect(final LocalCluster node) throws IOException {
+        return new NodeQuery(node.address(1), Access.ANONYMOUS, TimeUnit.MINUTES.toNanos(1));
+    }
+
+    /** The reply may be too large to hold, so only its lines are counted. */
+    private static void readInOneReply(final LocalCluster node, final int messages) throws IOException {
+        final Append range =
+                new Append(Requests.of("XRANGE", name(0), "-", "+"), 1 + LINES_PER_MESSAGE * messages, false);
+        try (AppendPipe pipe = new AppendPipe(node.address(1), Access.ANONYMOUS, range, PIPELINE)) {
+            final Histogram unused = AppendPipe.newHistogram();
+            pipe.add(1, System.nanoTime());
+            pipe.flush();
+            while (pipe.inFlight() > 0) {
+                pipe.receive(unused);
+            }
+        }
+    }
+
     /** Has 32 bytes. */
     private static String name(final int stream) {
         return "sizing:customer:order:" + (1_000_000_000L + stream);
@@ -122,19 +147,19 @@ final class SizingMain implements Callable<Integer> {
         node.restart(1);
         final long startNs = System.nanoTime();
         node.awaitLeader();
-        try (BlockingPipe pipe = new BlockingPipe(node.address(1))) {
-            pipe.ask("XLEN", name(0));
+        try (NodeQuery query = connect(node)) {
+            query.ask("XLEN " + name(0));
         }
         return System.nanoTime() - startNs;
     }
 
     /** Reads the oldest messages of random streams. The first half of the reads only warms up the JVM. */
-    private static long[] latencies(final BlockingPipe pipe, final int streams) throws IOException {
+    private static long[] latencies(final NodeQuery query, final int streams) throws IOException {
         final SplittableRandom random = new SplittableRandom(1);
         final long[] latencies = new long[SAMPLES];
         for (int i = 0; i < 2 * SAMPLES; i++) {
             final long startNs = System.nanoTime();
-            pipe.ask("XRANGE", name(random.nextInt(streams)), "-", "+", "COUNT", "10");
+            query.ask("XRANGE " + name(random.nextInt(streams)) + " - + COUNT 10");
             latencies[i % SAMPLES] = System.nanoTime() - startNs;
         }
         Arrays.sort(latencies);
@@ -144,13 +169,11 @@ final class SizingMain implements Callable<Integer> {
     /** The stream has one message per MiB of plain entries. */
     private void measureColdRead() throws IOException {
         try (LocalCluster node = LocalCluster.launch(1)) {
-            final String filler = "x".repeat(FILLER_BYTES);
-            try (BlockingPipe pipe = new BlockingPipe(node.address(1))) {
+            final List<String> filler = Collections.nCopies(MIB / FILLER_BYTES, "APPEND " + "x".repeat(FILLER_BYTES));
+            try (NodeQuery query = connect(node)) {
                 for (int id = 1; id <= logMebibytes; id++) {
-                    for (int i = 0; i < MIB / FILLER_BYTES; i++) {
-                        pipe.send("APPEND", filler);
-                    }
-                    pipe.ask("XADD", name(0), Integer.toString(id), "f", VALUE);
+                    query.ask(filler);
+                    query.ask("XADD " + name(0) + " " + id + " f " + VALUE);
                 }
             }
             restart(node);
@@ -165,10 +188,10 @@ final class SizingMain implements Callable<Integer> {
         dropPageCache(node.dataDirectory(1));
         final Path counters = loopThread(node).resolve("io");
         final long bytesBefore = figure(counters, "read_bytes:");
-        try (BlockingPipe pipe = new BlockingPipe(node.address(1));
-                BlockingPipe pings = new BlockingPipe(node.address(1))) {
+        try (NodeQuery query = connect(node);
+                NodeQuery pings = connect(node)) {
             pings.ask("PING");
-            final CompletableFuture<Long> reading = CompletableFuture.supplyAsync(() -> timeRange(pipe, from, count));
+            final CompletableFuture<Long> reading = CompletableFuture.supplyAsync(() -> timeRange(query, from, count));
             long longestNs = 0;
             do {
                 final long startNs = System.nanoTime();
@@ -186,11 +209,12 @@ final class SizingMain implements Callable<Integer> {
         }
     }
 
-    private static long timeRange(final BlockingPipe pipe, final String from, final int count) {
+    private static long timeRange(final NodeQuery query, final String from, final int count) {
         final String name = name(0);
         final long startNs = System.nanoTime();
         try {
-            checkCount(pipe.ask("XRANGE", name, from, "+", "COUNT", Integer.toString(count)), count);
+            final Reply messages = query.ask("XRANGE " + name + " " + from + " + COUNT " + count);
+            checkCount(((Reply.Array) messages).values().size(), count);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -199,7 +223,7 @@ final class SizingMain implements Callable<Integer> {
 
     private static void checkCount(final long read, final long expected) throws IOException {
         if (read != expected) {
-            throw new IOException("XRANGE returned " + read + " messages instead of " + expected);
+            throw new IOException("the node returned " + read + " messages instead of " + expected);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.quorumlog.bench;
 
-import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -143,23 +143,12 @@ final class StreamsMain implements Callable<Integer> {
     /** Replaces all streams by the one that a load reads, if any. */
     private static void fill(final InetSocketAddress address, final StreamLoad load) throws IOException {
         try (NodeQuery query = new NodeQuery(address)) {
-            query.send("FLUSHALL");
-            check(query.receive());
+            query.ask("FLUSHALL");
             for (int first = 1; first <= load.messages(); first += FILL_PIPELINE) {
-                final int end = Math.min(first + FILL_PIPELINE, load.messages() + 1);
-                for (int id = first; id < end; id++) {
-                    query.send("XADD " + StreamLoad.FILLED + " " + id + " p " + StreamLoad.PAYLOAD);
-                }
-                for (int id = first; id < end; id++) {
-                    check(query.receive());
-                }
+                query.ask(IntStream.range(first, Math.min(first + FILL_PIPELINE, load.messages() + 1))
+                        .mapToObj(id -> "XADD " + StreamLoad.FILLED + " " + id + " p " + StreamLoad.PAYLOAD)
+                        .toList());
             }
-        }
-    }
-
-    private static void check(final Reply reply) throws IOException {
-        if (reply instanceof Reply.Failure) {
-            throw new IOException("could not prepare the streams: " + reply);
         }
     }
 
