@@ -17,7 +17,7 @@ public final class Work {
     private final RowMap rows;
     private final StreamReader reader;
     private long otherSteps;
-    private long rationStart = NOT_STARTED;
+    private long budgetStart = NOT_STARTED;
 
     Work(final RowMap rows, final StreamReader reader) {
         this.rows = rows;
@@ -25,7 +25,7 @@ public final class Work {
     }
 
     void onIteration() {
-        rationStart = NOT_STARTED;
+        budgetStart = NOT_STARTED;
     }
 
     /** All steps so far. Rows and index nodes are counted automatically. */
@@ -39,7 +39,7 @@ public final class Work {
 
     /** Whether a request that may search much can start in this iteration. The first always can, however busy the writers are. */
     public boolean mayStart() {
-        rationStart = rationStart == NOT_STARTED ? steps() : rationStart;
-        return steps() - rationStart < STEPS_PER_ITERATION;
+        budgetStart = budgetStart == NOT_STARTED ? steps() : budgetStart;
+        return steps() - budgetStart < STEPS_PER_ITERATION;
     }
 }

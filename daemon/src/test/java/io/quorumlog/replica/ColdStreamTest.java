@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ColdStreamTest {
     private static final int MESSAGES = 600;
     private static final int SEEKS = 4;
-    /** The ration, and one search that starts just within it. */
+    /** The budget, and one search that starts just within it. */
     private static final int MOST_READS = SEEKS + 12;
 
     private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 16, SEEKS));

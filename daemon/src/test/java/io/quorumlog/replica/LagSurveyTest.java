@@ -129,7 +129,7 @@ class LagSurveyTest {
             final long more = member.stream.diskReads() - reads;
             reads += more;
             if (more > 0) {
-                // The ration, and one search that starts just within it.
+                // The budget, and one search that starts just within it.
                 assertTrue(more <= SEEKS + 12, more + " reads in one iteration");
                 assertTrue(sinceRead >= 250, "reads after " + sinceRead + " ms");
                 busyIterations++;

@@ -27,7 +27,7 @@ public final class AckCommand {
         final Streams streams = context.log().streams();
         final int end = request.argumentCount();
         if (!GroupChecks.select(request, 1, streams)) {
-            return parts.end(false, 0, true, context);
+            return parts.endOfGroup(false, 0, true, context);
         }
         // Redis reports an invalid ID only if the group exists.
         for (int i = FIRST_ID; parts.position == 0 && i < end; i++) {
@@ -49,6 +49,6 @@ public final class AckCommand {
             }
         }
         parts.position = at;
-        return parts.end(count > 0, count, at == end, context);
+        return parts.endOfGroup(count > 0, count, at == end, context);
     }
 }

@@ -4,7 +4,6 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Progress;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
@@ -19,15 +18,10 @@ public final class DeleteCommands implements Progress {
 
     private final StreamId id = new StreamId();
 
-    /** The first argument of the next part; 0 before the first part. */
-    private int next;
+    private final Parts parts = new Parts();
 
     /** The first ID that has not been searched ahead of its part. */
     private int searched;
-
-    private long deleted;
-    private long term;
-    private int changedParts;
 
     private DeleteCommands() {}
 
@@ -45,26 +39,20 @@ public final class DeleteCommands implements Progress {
 
     @Override
     public void reset() {
-        next = 0;
-        deleted = 0;
-        changedParts = 0;
+        parts.reset();
     }
 
     private Outcome run(final Request request, final boolean isXdel, final CommandContext context) {
-        final ReplicatedLog log = context.log();
-        // Parts of an earlier term may have found nothing because of entries that were replaced since.
-        if (next == 0 || (deleted == 0 && log.term() != term)) {
-            next = isXdel ? 2 : 1;
-            searched = next;
+        final Outcome uncertain = parts.checkTerm(context);
+        final Outcome refusal = uncertain != null ? uncertain : StreamChecks.write(request, context);
+        if (refusal != null) {
+            return refusal;
         }
-        Outcome outcome = deleted > 0 && (!log.isLeader() || log.term() != term)
-                ? context.fail(WriteReply.UNCERTAIN)
-                : StreamChecks.write(request, context);
-        if (outcome == null) {
-            term = log.term();
-            outcome = isXdel ? deleteMessages(request, context) : deleteStreams(request, context);
+        if (parts.position == 0) {
+            parts.position = isXdel ? 2 : 1;
+            searched = parts.position;
         }
-        return outcome;
+        return isXdel ? deleteMessages(request, context) : deleteStreams(request, context);
     }
 
     private Outcome deleteMessages(final Request request, final CommandContext context) {
@@ -72,6 +60,7 @@ public final class DeleteCommands implements Progress {
         if (!StreamChecks.select(request, 1, streams)) {
             return endPart(request.argumentCount(), 0, request, context);
         }
+        final int next = parts.position;
         // Redis reports an invalid ID only if the stream exists.
         for (int i = 2; next == 2 && i < request.argumentCount(); i++) {
             if (!Arguments.id(request, i, id)) {
@@ -117,6 +106,7 @@ public final class DeleteCommands implements Progress {
 
     private Outcome deleteStreams(final Request request, final CommandContext context) {
         final Streams streams = context.log().streams();
+        final int next = parts.position;
         final int end = Math.min(request.argumentCount(), next + KEYS_PER_PART);
         int bytes = 0;
         for (int i = next; i < end; i++) {
@@ -136,19 +126,7 @@ public final class DeleteCommands implements Progress {
     }
 
     private Outcome endPart(final int end, final int count, final Request request, final CommandContext context) {
-        next = end;
-        deleted += count;
-        if (count > 0) {
-            changedParts++;
-            context.log().streams().writer().endBatch();
-        }
-        if (end < request.argumentCount()) {
-            return context.retryIn(1);
-        }
-        if (deleted == 0) {
-            return WriteReply.unchanged(context);
-        }
-        final WriteReply reply = changedParts == 1 && count > 0 ? WriteReply.INTEGER : WriteReply.INTEGER_OF_PARTS;
-        return reply.queue(context.log().lastIndex(), deleted, 0, context);
+        parts.position = end;
+        return parts.end(count > 0, count, end == request.argumentCount(), context);
     }
 }

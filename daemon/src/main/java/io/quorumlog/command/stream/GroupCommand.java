@@ -93,7 +93,7 @@ public final class GroupCommand {
         final boolean hasStream = StreamChecks.select(request, KEY, streams);
         final boolean hasGroup = hasStream && GroupChecks.selectGroup(request, GROUP, streams);
         if (!hasGroup && parts.hasChanged()) {
-            return parts.end(false, 0, true, context);
+            return parts.endOfGroup(false, 0, true, context);
         }
         if (!hasStream && !makesStream) {
             return WriteReply.refuse(NO_STREAM, context);
@@ -214,14 +214,14 @@ public final class GroupCommand {
 
     private Outcome deleteConsumer(final Parts parts) {
         if (!GroupChecks.selectConsumer(request, CONSUMER, streams)) {
-            return parts.end(false, 0, true, context);
+            return parts.endOfGroup(false, 0, true, context);
         }
         final long before = groups.consumer().pending();
         if (!writer.reserve(GroupWriter.deleteConsumerBytes(before))) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         final boolean isDeleted = writer.deleteConsumer();
-        return parts.end(true, before - groups.consumer().pending(), isDeleted, context);
+        return parts.endOfGroup(true, before - groups.consumer().pending(), isDeleted, context);
     }
 
     private Outcome store(final WriteReply reply) {

@@ -8,7 +8,7 @@ import io.quorumlog.command.ReplicatedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a connection's XACK or XGROUP DELCONSUMER. One whose effects exceed a batch runs in parts, one per
+ * The progress of a connection's XACK, XDEL, DEL or XGROUP DELCONSUMER. One whose effects exceed a batch runs in parts, one per
  * iteration, and only each part is atomic.
  */
 final class Parts implements Progress {
@@ -18,8 +18,6 @@ final class Parts implements Progress {
     private long total;
     private long term;
     private int changedParts;
-
-    private Parts() {}
 
     static Parts of(final CommandContext context) {
         return context.progress(Parts.class, unused -> new Parts());
@@ -36,9 +34,16 @@ final class Parts implements Progress {
         return changedParts > 0;
     }
 
-    /** Returns null if the next part may run. */
+    /** Returns null if the next part of a command that searches the table may run. */
     @Nullable
     Outcome begin(final Request request, final CommandContext context) {
+        final Outcome uncertain = checkTerm(context);
+        return uncertain != null ? uncertain : StreamChecks.search(request, context);
+    }
+
+    /** Fails the request if leadership was lost after a change. Before a change, a new term only restarts it. */
+    @Nullable
+    Outcome checkTerm(final CommandContext context) {
         final ReplicatedLog log = context.log();
         if (hasChanged() && (!log.isLeader() || log.term() != term)) {
             return context.fail(WriteReply.UNCERTAIN);
@@ -47,7 +52,15 @@ final class Parts implements Progress {
             position = 0; // Earlier parts may have found nothing because of entries that were replaced since.
         }
         term = log.term();
-        return StreamChecks.search(request, context);
+        return null;
+    }
+
+    /** Stores the selected group if it has changed, and ends the part. */
+    Outcome endOfGroup(final boolean isChanged, final long count, final boolean isLast, final CommandContext context) {
+        if (isChanged) {
+            context.log().streams().groups().writer().store();
+        }
+        return end(isChanged, count, isLast, context);
     }
 
     /** Ends a part's batch, and after the last part queues the sum of the counts as the reply. */
@@ -55,7 +68,6 @@ final class Parts implements Progress {
         total += count;
         if (isChanged) {
             changedParts++;
-            context.log().streams().groups().writer().store();
             context.log().streams().writer().endBatch();
         }
         if (!isLast) {

@@ -6,7 +6,7 @@ import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 
 /**
- * Reads the index nodes for many IDs, as many per iteration as the ration of disk reads allows. The command then finds them
+ * Reads the index nodes for many IDs, as many per iteration as the budget of disk reads allows. The command then finds them
  * in a cache, and runs in one step. It keeps no results, so no change in between can make it wrong, and it always ends.
  */
 final class Prefetch implements Progress {

@@ -42,7 +42,7 @@ final class StreamChecks {
     /** Like {@link #write}, for a command whose work depends on the rows that it finds. */
     static @Nullable Outcome search(final Request request, final CommandContext context) {
         final Outcome refusal = write(request, context);
-        return refusal != null ? refusal : ration(context);
+        return refusal != null ? refusal : workBudget(context);
     }
 
     /** Like {@link #write}, and waits a while for disk space. */
@@ -70,11 +70,11 @@ final class StreamChecks {
         if (context.log().level() < Level.STREAMS) {
             return levelTooLow(request, context);
         }
-        return context.log().streams().isReady() ? ration(context) : context.retryIn(POLL_NS);
+        return context.log().streams().isReady() ? workBudget(context) : context.retryIn(POLL_NS);
     }
 
     /** A transaction has waited for its turn as a whole. */
-    private static @Nullable Outcome ration(final CommandContext context) {
+    private static @Nullable Outcome workBudget(final CommandContext context) {
         return context.isDraft() || context.log().streams().work().mayStart() ? null : context.retryIn(1);
     }
 
