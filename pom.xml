@@ -42,6 +42,8 @@
     <skipTests>false</skipTests>
     <!-- One per core. With more, stalls cause unplanned elections and timeouts. -->
     <test.forks>2</test.forks>
+    <!-- Most unit tests end before the optimizing compiler (level 4) has repaid its CPU time. -->
+    <test.jit.level>1</test.jit.level>
     <!-- With -Dtest or -Dit.test, the other modules have no test of that name. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -115,7 +117,7 @@
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
     <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
-    <checked.packages>auth|membership|replica/MembershipTracker|raft/(MemberSlots|MembershipRules)|codec/(record/MembersEntry|peer/MembersMessage|text/Addresses)|state|table|writer|stream|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/(Table|Message|Checkpoint)Entry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|client/streams|bench/(Report|Compare)[A-Za-z]+|languages/(GroupConsumer|SocketIoServer|StreamProgramsIT)|process/(LoadBalancer|SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?|[a-z/]+/(Cold|Sim|Observed)?(Stream|Cleaner)[A-Za-z]*|(bench|replica|process)/Group[A-Za-z]+|bench/(BlockingPipe|RedisBenchmark|SizingMain)|client/(CommandsOnceTest|cli/(GlobalOrder|LongLineTest))|codec/server/(LaterArguments|ManyArgumentsTest)|sim/Sim(Group|Transaction)Client|sim/invariant/(AllIsInLogOrder|DeliveryIsAtLeastOnce|MessagesAreKept|ObservedGroup|PointersResolve|TransactionsAreAtomic)|log/format/SlotSearch|node/TableMemory(Test)?|replica/(BlockedReaders|IdempotentIds|LagSurvey|RequestState|RequestWork|TransactionFailover|TransactionMemory|Wait)Test|store/PointReadTest|languages/OrderServiceIT|process/(Random(Group|Redis)Commands|RawConnection|RedisComparison(IT)?|RedisServer|TlsCrowdIT|TransactionComparisonIT)</checked.packages>
+    <checked.packages>auth|membership|replica/MembershipTracker|raft/(MemberSlots|MembershipRules)|codec/(record/MembersEntry|peer/MembersMessage|text/Addresses)|state|table|writer|stream|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/(Table|Message|Checkpoint)Entry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|client/streams|bench/(Report|Compare)[A-Za-z]+|languages/(GroupConsumer|SocketIoServer|StreamProgramsIT)|process/(LoadBalancer|SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|WriterNumbers|ProcessGroup|RedisAppender)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?|[a-z/]+/(Cold|Sim|Observed)?(Stream|Cleaner)[A-Za-z]*|(bench|replica|process)/Group[A-Za-z]+|processes/OsProcess|bench/(RedisBenchmark|SizingMain)|client/(CommandsOnceTest|cli/(GlobalOrder|LongLineTest))|codec/server/(LaterArguments|ManyArgumentsTest)|sim/Sim(Group|Transaction)Client|sim/invariant/(AllIsInLogOrder|DeliveryIsAtLeastOnce|MessagesAreKept|ObservedGroup|PointersResolve|TransactionsAreAtomic)|log/format/SlotSearch|node/TableMemory(Test)?|replica/(BlockedReaders|IdempotentIds|LagSurvey|RequestState|RequestWork|TransactionFailover|TransactionMemory|Wait)Test|store/PointReadTest|languages/OrderServiceIT|process/(Random(Group|Redis)Commands|RawConnection|RedisComparison(IT)?|RedisServer|TlsCrowdIT|TransactionComparisonIT)</checked.packages>
 
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
@@ -482,7 +484,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${jvm.test.flags} -XX:+UseSerialGC</argLine>
+            <argLine>${jvm.test.flags} -XX:TieredStopAtLevel=${test.jit.level} -XX:+UseSerialGC</argLine>
             <forkCount>${test.forks}</forkCount>
             <includes>
               <include>**/*Test.java</include>

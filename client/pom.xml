@@ -14,6 +14,11 @@
   <name>quorumlog client</name>
   <description>The Java library: appends to a quorumlog cluster, reads and tails it. Without TLS, it needs nothing but the JDK.</description>
 
+  <properties>
+    <!-- These tests mostly wait for timeouts. -->
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <!-- Its classes are used only where a program wants TLS. -->
     <dependency>

@@ -15,6 +15,11 @@
   <name>quorumlog TLS</name>
   <description>What the Java library and the nodes share of TLS. The library brings it to programs, so it depends on little.</description>
 
+  <properties>
+    <!-- Only the optimizing compiler uses the CPU's instructions for cryptography. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.github.marianobarrios</groupId>

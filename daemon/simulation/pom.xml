@@ -20,6 +20,7 @@
     <maven.install.skip>true</maven.install.skip>
     <!-- These tests only compute. -->
     <test.forks>2</test.forks>
+    <test.jit.level>4</test.jit.level>
   </properties>
 
   <dependencies>
@@ -83,4 +84,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Each seeded bug loads all classes again, and the optimizing compiler would start over each time. -->
+      <id>full</id>
+      <properties>
+        <test.jit.level>1</test.jit.level>
+      </properties>
+    </profile>
+  </profiles>
 </project>
