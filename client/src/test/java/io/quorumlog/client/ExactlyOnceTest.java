@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,6 +120,7 @@ class ExactlyOnceTest extends WriterFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void appendThatWasSentEndsUncertainAndAnotherClientLearnsItsOutcome(boolean isStored) {
         QuorumLogClient client = client();
         CompletableFuture<Long> append = loseLeaderAt("x", isStored, () -> client.appendAsync(bytes("x")));

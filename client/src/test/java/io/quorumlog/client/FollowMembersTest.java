@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -127,6 +128,7 @@ class FollowMembersTest {
     }
 
     @Test
+    @Tag("slow")
     void unusedClientLearnsTheMembersFromANodeThatHasALeader() {
         setVoters(0, a, b);
         b.knowsNoLeader();
@@ -189,6 +191,7 @@ class FollowMembersTest {
     }
 
     @Test
+    @Tag("slow")
     void learnerServesUntilAVoterIsReachable() {
         a.log().add("1");
         setLearner(b);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -97,6 +98,7 @@ class LogTailTest {
     }
 
     @Test
+    @Tag("slow")
     void tailGoesOnAtAnotherNodeWhenItsOwnFallsSilent() {
         append(1, 10);
         try (LogTail tail = client.tail(1)) {
@@ -143,6 +145,7 @@ class LogTailTest {
     }
 
     @Test
+    @Tag("slow")
     void tailSaysWhenNobodyAnswersForLong() {
         try (QuorumLogClient impatient = client(Duration.ofSeconds(1));
                 LogTail tail = impatient.tail(1)) {
@@ -274,6 +277,7 @@ class LogTailTest {
 
     /** Whoever was told that the log is empty misses what comes and goes after that. */
     @Test
+    @Tag("slow")
     void tailFromZeroHasAPlaceOfItsOwnOnceANodeHasAnswered() {
         try (LogTail tail = client.tail(0)) {
             while (a.received().stream()
@@ -293,6 +297,7 @@ class LogTailTest {
     }
 
     @Test
+    @Tag("slow")
     void tailFromZeroFindsItsPlaceInALogWithoutEntries() {
         append(1, 10);
         a.trim(11);
@@ -308,6 +313,7 @@ class LogTailTest {
     }
 
     @Test
+    @Tag("slow")
     void readerThatWasBusyForLongGoesOn() throws Exception {
         append(1, 1);
         try (QuorumLogClient impatient = client(Duration.ofSeconds(1));

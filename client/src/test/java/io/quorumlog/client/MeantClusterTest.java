@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -84,6 +85,7 @@ class MeantClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void appendDoesNotFollowAMemberIntoAnotherCluster() {
         node.ofCluster("x").follows(other);
         other.ofCluster("y");

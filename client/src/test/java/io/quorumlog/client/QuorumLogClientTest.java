@@ -157,6 +157,7 @@ class QuorumLogClientTest {
     }
 
     @Test
+    @Tag("slow")
     void nextServerIsTriedWithinASecondWhenOneCannotBeReached() throws IOException {
         FakeNode.BlackHole hole = new FakeNode.BlackHole();
         opened.add(hole);
@@ -173,6 +174,7 @@ class QuorumLogClientTest {
     }
 
     @Test
+    @Tag("slow")
     void nextServerIsTriedWithinASecondWhenOneIsStopped() {
         b.follows(b);
         a.fallSilent();
@@ -587,6 +589,7 @@ class QuorumLogClientTest {
     }
 
     @Test
+    @Tag("slow")
     void closeTellsWhatBecameOfEachAppend() throws Exception {
         a.script((words, session) -> words.get(0).equals("APPEND"));
         QuorumLogClient sent = client(TIMEOUT, a.address());

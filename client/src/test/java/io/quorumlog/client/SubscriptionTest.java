@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -108,6 +109,7 @@ class SubscriptionTest {
     }
 
     @Test
+    @Tag("slow")
     void listenerIsToldWhenNobodyAnswersAndGetsTheRestAfterwards() {
         List<String> troubles = new CopyOnWriteArrayList<>();
         node.fallSilent();

@@ -131,6 +131,7 @@ class ClientConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void lingeringConnectionIsClosedThoughTheClientStays() throws IOException {
         try (Socket socket = node.client()) {
             send(socket, "QUIT\r\n");

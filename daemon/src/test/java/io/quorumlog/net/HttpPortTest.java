@@ -101,6 +101,7 @@ class HttpPortTest {
 
     /** More such clients than may be connected at a time, and each sends before its time is over. */
     @Test
+    @Tag("slow")
     void clientsThatSendAByteNowAndThenHoldNobodyUp() throws Exception {
         final List<Socket> slow = new ArrayList<>();
         try {

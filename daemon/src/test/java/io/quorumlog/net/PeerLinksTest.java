@@ -44,6 +44,7 @@ import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -625,6 +626,7 @@ class PeerLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void memberWithTheHighestIdLearnsThatItWasRemovedWhileItWasDown() throws IOException {
         final TestNode first = closed(new TestNode(1, TestNode.nobody(2)));
         final MembersEntry alone = new MembersEntry(0, List.of(first.asPeer().member()), List.of(2));
@@ -868,6 +870,7 @@ class PeerLinksTest {
     // The dialing side.
 
     @Test
+    @Tag("slow")
     void peerThatAcceptsAndClosesCostsFewAttempts() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             final Thread closer = new Thread(() -> {
@@ -887,6 +890,7 @@ class PeerLinksTest {
 
     /** The reasons must not use up the lines that the change itself is to have. */
     @Test
+    @Tag("slow")
     void peerThatComesBackIsAnnouncedHoweverManyReasonsItWasAwayFor() throws Exception {
         final LogCapture capture = closed(LogCapture.begin());
         final TestNode node;
@@ -912,11 +916,13 @@ class PeerLinksTest {
     }
 
     @Test
+    @Tag("slow")
     void peerThatRefusesCostsFewAttempts() throws IOException {
         assertFewAttempts(closed(new TestNode(1, TestNode.nobody(2))));
     }
 
     @Test
+    @Tag("slow")
     void peerThatAcceptsAndSaysNothingCostsFewAttempts() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             assertFewAttempts(closed(new TestNode(1, new TestNode.Peer(2, "127.0.0.1", server.getLocalPort()))));

@@ -150,6 +150,7 @@ class ZeroedSpaceTest {
     }
 
     @Test
+    @Tag("slow")
     void entriesAreInTheFileWhateverWasZeroedBetweenThem() throws IOException {
         assumeExt4();
         final SplittableRandom random = new SplittableRandom(1);

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,6 +77,7 @@ final class QuorumLogClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void guardedClusterServesItsUsers() {
         try (QuorumLogCluster guarded = QuorumLogCluster.ofOne()
                 .tls()
@@ -102,6 +104,7 @@ final class QuorumLogClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void eachTestHasAnEmptyLogOfItsOwnInAnInstanceField() {
         EngineTestKit.engine("junit-jupiter")
                 .selectors(selectClass(ClusterForEachTest.class))
@@ -138,6 +141,7 @@ final class QuorumLogClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void wrongSettingIsToldInTheNodesOwnWords() {
         try (QuorumLogCluster wrong = QuorumLogCluster.ofOne().setting("max-entry-bytes", "many")) {
             final IllegalStateException e = assertThrows(IllegalStateException.class, wrong::start);

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,6 +223,7 @@ final class ArchiveIT {
     }
 
     @Test
+    @Tag("slow")
     void lastValueWinsAndANewDataDirectoryIsClosedToOthers() throws Exception {
         final int port = FreePorts.nextRun(2);
         final Path data = directory.resolve("data/new");
@@ -254,6 +256,7 @@ final class ArchiveIT {
             delimiter = '|',
             quoteCharacter = '`',
             value = {"`data `|data", "\"data\"|data", "old;QUORUMLOG_DATA_DIR=new|new"})
+    @Tag("slow")
     void logThatAnEarlierVersionWroteElsewhereStopsTheStart(final String lines, final String meant) throws Exception {
         final String old = lines.split(";")[0];
         Files.createFile(Files.createDirectory(home.resolve(old)).resolve("1.cq4"));

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
 class SimulationTest {
-    private static final long DEFAULT_SEEDS = 1_000;
+    private static final long PLAIN_SEEDS = 1_000;
+    private static final long SAMPLE_SEEDS = 200;
     private static final long WRITER_SEEDS = 100;
     private static final long FAILOVER_SEEDS = 30;
     private static final long MEMBERSHIP_SEEDS = 30;
@@ -19,10 +20,24 @@ class SimulationTest {
     private static final long TRANSACTION_SEEDS = 8;
     private static final long ALL_SEEDS = 2_600;
 
+    /** Takes the seeds that follow those of {@link #allInvariantsHoldWhateverHappens}. */
+    @Test
+    void allInvariantsHoldInASampleOfEachKind() {
+        final Tally tally = run(PLAIN_SEEDS + 1, PLAIN_SEEDS + SAMPLE_SEEDS);
+        tally.add(runAfter(WriterPlan.BLOCK + WRITER_SEEDS, 10));
+        tally.add(runAfter(WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS, 5));
+        tally.add(runAfter(MembershipPlan.BLOCK + MEMBERSHIP_SEEDS, 5));
+        tally.add(runAfter(WriterPlan.STREAM_BLOCK + STREAM_SEEDS, 3));
+        tally.add(runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS, 1));
+        tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS, 1));
+        assertTrue(tally.events() > 1_000 * SAMPLE_SEEDS);
+    }
+
     /** Beside the invariants, everything that can go wrong does so, and everything that may come of it is seen. */
     @Test
+    @Tag("slow")
     void allInvariantsHoldWhateverHappens() {
-        final Tally tally = run(1, DEFAULT_SEEDS);
+        final Tally tally = run(1, PLAIN_SEEDS);
         tally.add(run(WriterPlan.BLOCK + 1, WriterPlan.BLOCK + WRITER_SEEDS));
         tally.add(run(WriterPlan.FAILOVER_BLOCK + 1, WriterPlan.FAILOVER_BLOCK + FAILOVER_SEEDS));
         tally.add(run(MembershipPlan.BLOCK + 1, MembershipPlan.BLOCK + MEMBERSHIP_SEEDS));
@@ -35,7 +50,12 @@ class SimulationTest {
     @Test
     @Tag("slow")
     void allInvariantsHoldInFurtherSeeds() {
-        assertTrue(run(DEFAULT_SEEDS + 1, ALL_SEEDS).events() > 1_000 * (ALL_SEEDS - DEFAULT_SEEDS));
+        final long covered = PLAIN_SEEDS + SAMPLE_SEEDS;
+        assertTrue(run(covered + 1, ALL_SEEDS).events() > 1_000 * (ALL_SEEDS - covered));
+    }
+
+    private static Tally runAfter(final long seed, final int seeds) {
+        return run(seed + 1, seed + seeds);
     }
 
     private static Tally run(final long firstSeed, final long lastSeed) {

@@ -26,6 +26,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ final class TlsHandshakerTest {
     }
 
     @Test
+    @Tag("slow")
     void guestWithHalfAHelloLosesItsPlaceFirstAndThenTheOldest() throws IOException {
         gate.start();
         final Socket oldest = guest(hello);

@@ -174,6 +174,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void shortDiskIsToldAndSoIsItsEnd() throws Exception {
         try (StoreFixture fixture = new StoreFixture(directory).open()) {
             final FlushThread flusher = new FlushThread(fixture.log, false, () -> {}, failures::add);

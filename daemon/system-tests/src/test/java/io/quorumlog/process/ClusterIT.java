@@ -82,6 +82,7 @@ final class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void everyEntryIsThereAfterAllNodesWereRestarted() {
         cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final List<String> payloads = new ArrayList<>();

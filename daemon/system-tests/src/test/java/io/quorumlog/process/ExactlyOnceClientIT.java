@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -82,6 +83,7 @@ final class ExactlyOnceClientIT {
     }
 
     @Test
+    @Tag("slow")
     void namedWriterResumesAndShutsOutItsPredecessor() {
         start();
         try (QuorumLogClient first = client().writer("billing").build();
@@ -111,6 +113,7 @@ final class ExactlyOnceClientIT {
     }
 
     @Test
+    @Tag("slow")
     void cliPipelineSurvivesALeaderKillAndReadsFromATimeOrTheEnd() {
         start();
         final List<String> indexes;

@@ -84,6 +84,7 @@ final class ForeignCertificatesIT {
     }
 
     @Test
+    @Tag("slow")
     void certificateWithoutACommonNameIsAdmittedAndMetricsFollowTheIntermediate() throws IOException {
         start();
 
@@ -103,6 +104,7 @@ final class ForeignCertificatesIT {
     }
 
     @Test
+    @Tag("slow")
     void nameThatMatchesNoUserIsLoggedOnOneLine() throws IOException {
         cluster.setting("users", Files.writeString(directory.resolve("users"), "app append certificate\n"));
         start();

@@ -528,6 +528,7 @@ class ClientMainTest {
     // A trimmed log.
 
     @Test
+    @Tag("slow")
     void zeroIsTheFirstEntryThereIs(@TempDir Path directory) {
         node.log().addAll(List.of("a", "b", "c"));
         node.trim(3);

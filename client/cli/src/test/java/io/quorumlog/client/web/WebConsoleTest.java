@@ -410,6 +410,7 @@ class WebConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void pageReadsTheEntriesAgainAfterAllMembersWereDown() throws IOException {
         node.log().addAll(List.of("a", "b"));
 
@@ -427,6 +428,7 @@ class WebConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void silentMemberHoldsUpNobodyElsesFigures() throws IOException {
         node.withMembers(node.address(), second.address());
         second.fallSilent();
