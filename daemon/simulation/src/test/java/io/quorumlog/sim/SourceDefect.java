@@ -584,7 +584,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.GROUP_BLOCK + 1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
-            "command/stream/DeliveryReply.java",
+            "command/stream/reply/DeliveryReply.java",
             "slot.fate(context)",
             "Fate.COMMITTED"),
     REPEATED_XACK_THAT_IS_ANSWERED_AT_ONCE(
@@ -656,7 +656,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.TRANSACTION_BLOCK + 1,
             100,
             Set.of("TransactionsAreAtomic"),
-            "command/stream/DuplicateReply.java",
+            "command/stream/reply/DuplicateReply.java",
             "log.confirmedRead() >= slot.number() && log.commitIndex() >= lastIndex",
             "true"),
     CONFLICT_THAT_IS_TOLD_AT_ONCE(
@@ -665,7 +665,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "command/stream/WriteReply.java",
+            "command/stream/reply/WriteReply.java",
             "DeferredReply.read(replies -> replies.error(error), context)",
             "context.fail(error)"),
     SEARCH_THAT_ENTERS_A_TRIMMED_NODE(
@@ -683,7 +683,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("Liveness"),
-            "command/stream/PlannedReply.java",
+            "command/stream/reply/PlannedReply.java",
             "return areMessagesLost() ? NEVER : pinnedIndex;",
             "return NEVER;"),
     TABLE_THAT_IS_READY_WITHOUT_ITS_MESSAGES(

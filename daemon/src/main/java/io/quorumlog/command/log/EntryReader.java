@@ -9,7 +9,7 @@ import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.stream.IdText;
+import io.quorumlog.command.stream.reply.IdText;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
 

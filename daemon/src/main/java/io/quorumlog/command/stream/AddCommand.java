@@ -7,6 +7,8 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.DuplicateReply;
+import io.quorumlog.command.stream.reply.WriteReply;
 import io.quorumlog.command.writer.DeferredReply;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.StreamId;

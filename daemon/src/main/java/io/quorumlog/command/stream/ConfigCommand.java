@@ -4,6 +4,7 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.WriteReply;
 import io.quorumlog.command.writer.DeferredReply;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.Streams;

@@ -4,6 +4,7 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Progress;
+import io.quorumlog.command.stream.reply.WriteReply;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;

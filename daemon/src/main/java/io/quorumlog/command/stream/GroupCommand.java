@@ -3,6 +3,7 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.stream.reply.WriteReply;
 import io.quorumlog.stream.GroupRow;
 import io.quorumlog.stream.GroupWriter;
 import io.quorumlog.stream.Groups;

@@ -2,6 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.EncodedReply;
+import io.quorumlog.command.stream.reply.MessageRange;
 import io.quorumlog.stream.ConsumerRow;
 import io.quorumlog.stream.GroupRow;
 import io.quorumlog.stream.Groups;

@@ -2,6 +2,11 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.stream.reply.DeliveryReply;
+import io.quorumlog.command.stream.reply.IdList;
+import io.quorumlog.command.stream.reply.MessageList;
+import io.quorumlog.command.stream.reply.MessageRange;
+import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.stream.ConsumerRow;
 import io.quorumlog.stream.GroupWriter;
 import io.quorumlog.stream.Groups;

@@ -7,6 +7,8 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.DeliveryReply;
+import io.quorumlog.command.stream.reply.ReplyPlan;
 import org.jspecify.annotations.Nullable;
 
 /**

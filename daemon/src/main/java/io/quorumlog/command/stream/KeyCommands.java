@@ -7,6 +7,8 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.compat.GlobPattern;
+import io.quorumlog.command.stream.reply.ReplyPlan;
+import io.quorumlog.command.stream.reply.WriteReply;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamWriter;
 import java.util.ArrayList;

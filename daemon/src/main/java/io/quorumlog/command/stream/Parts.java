@@ -5,6 +5,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Progress;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.stream.reply.WriteReply;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Progress;
+import io.quorumlog.command.stream.reply.IdList;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 

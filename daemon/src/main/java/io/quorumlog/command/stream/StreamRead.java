@@ -3,6 +3,8 @@ package io.quorumlog.command.stream;
 import io.quorumlog.command.BlockedReaders;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.stream.reply.PlannedReply;
+import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.raft.Invariant;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +155,7 @@ final class StreamRead extends PlannedReply {
     }
 
     @Override
-    void end(final State last) {
+    public void end(final State last) {
         super.end(last);
         unpark();
     }

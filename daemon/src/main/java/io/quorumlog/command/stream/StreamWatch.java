@@ -4,6 +4,8 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.MessageRange;
+import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;

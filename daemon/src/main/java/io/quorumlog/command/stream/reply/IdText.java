@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.command.ReplyOutput;

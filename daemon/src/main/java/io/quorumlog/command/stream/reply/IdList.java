@@ -1,21 +1,21 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.stream.StreamId;
 import java.util.Arrays;
 
 /** A list of IDs in one array. */
-final class IdList {
-    static final int BYTES_PER_ID = 2 * Long.BYTES;
+public final class IdList {
+    public static final int BYTES_PER_ID = 2 * Long.BYTES;
 
     private final StreamId view = new StreamId();
     private long[] values = {};
     private int size;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    void add(final StreamId id) {
+    public void add(final StreamId id) {
         if (2 * size == values.length) {
             values = Arrays.copyOf(values, Math.max(16, 2 * values.length));
         }
@@ -24,12 +24,12 @@ final class IdList {
     }
 
     /** Valid until the next call. */
-    StreamId get(final int position) {
+    public StreamId get(final int position) {
         return view.set(values[2 * position], values[2 * position + 1]);
     }
 
     /** Keeps the first IDs, and no spare room. */
-    void truncate(final int newSize) {
+    public void truncate(final int newSize) {
         size = newSize;
         values = Arrays.copyOf(values, 2 * size);
     }

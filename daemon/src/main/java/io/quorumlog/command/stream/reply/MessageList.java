@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.stream.StreamId;
@@ -7,7 +7,7 @@ import io.quorumlog.stream.Streams;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the listed messages of a stream's snapshot, each as {@code [ID, fields]}. A deleted one has null as its fields. */
-final class MessageList implements ReplyPlan.Step {
+public final class MessageList implements ReplyPlan.Step {
     private final byte[] snapshot;
     private final IdList ids;
     private int next;
@@ -19,7 +19,7 @@ final class MessageList implements ReplyPlan.Step {
     }
 
     /** Adds the array of these messages to a plan. */
-    static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids) {
+    public static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids) {
         plan.add(replies -> replies.arrayHeader(ids.size()));
         return ids.size() == 0
                 ? plan
@@ -27,7 +27,7 @@ final class MessageList implements ReplyPlan.Step {
     }
 
     /** Whether a stream has a live message with this ID. */
-    static boolean exists(final StreamTree tree, final StreamId id) {
+    public static boolean exists(final StreamTree tree, final StreamId id) {
         return tree.rankFrom(id) < tree.rankAfter(id);
     }
 

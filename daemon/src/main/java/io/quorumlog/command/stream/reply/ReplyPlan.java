@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /** A reply to a read, as a list of steps that no later change affects. It holds no messages, so it is small. */
-final class ReplyPlan {
+public final class ReplyPlan {
     /** An estimate of a step's heap, without its arrays. */
-    static final int STEP_BYTES = 160;
+    public static final int STEP_BYTES = 160;
 
     interface Step {
         /** Writes at least a piece. The output has room. Returns whether the step is complete. */
@@ -23,12 +23,12 @@ final class ReplyPlan {
     private int bytes;
     private boolean hasMessages;
 
-    static ReplyPlan error(final String error) {
+    public static ReplyPlan error(final String error) {
         return new ReplyPlan().add(replies -> replies.error(error));
     }
 
     /** Adds a part of at most {@link ReplyOutput#LEAST_ROOM_BYTES}. */
-    ReplyPlan add(final Consumer<Replies> part) {
+    public ReplyPlan add(final Consumer<Replies> part) {
         bytes += STEP_BYTES;
         steps.add(context -> {
             part.accept(context.replies());
@@ -37,12 +37,12 @@ final class ReplyPlan {
         return this;
     }
 
-    ReplyPlan addBulk(final byte[] name) {
+    public ReplyPlan addBulk(final byte[] name) {
         bytes += name.length;
         return add(replies -> replies.bulk(name));
     }
 
-    ReplyPlan addMessages(final MessageRange range) {
+    public ReplyPlan addMessages(final MessageRange range) {
         return addStep(range, range.snapshotBytes());
     }
 
@@ -53,18 +53,18 @@ final class ReplyPlan {
         return this;
     }
 
-    ReplyPlan addAll(final ReplyPlan other) {
+    public ReplyPlan addAll(final ReplyPlan other) {
         bytes += other.bytes;
         hasMessages |= other.hasMessages;
         steps.addAll(other.steps);
         return this;
     }
 
-    int bytes() {
+    public int bytes() {
         return bytes;
     }
 
-    boolean hasMessages() {
+    public boolean hasMessages() {
         return hasMessages;
     }
 

@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
@@ -9,7 +9,7 @@ import io.quorumlog.command.writer.DeferredReply;
 import io.quorumlog.stream.StreamWriter;
 
 /** The pipelined replies to commands that change streams. Only {@link #refuse} allocates. */
-enum WriteReply implements Completion {
+public enum WriteReply implements Completion {
     /** The details are the ID. */
     ID,
     /** The first detail is the number. */
@@ -18,25 +18,25 @@ enum WriteReply implements Completion {
     INTEGER_OF_PARTS,
     OK;
 
-    static final String UNCERTAIN =
+    public static final String UNCERTAIN =
             "UNCERTAIN leadership was lost before the change was committed: it may or may not have taken effect";
 
     /** Queues this reply, which is sent when the entry at {@code index} is committed. */
-    Outcome queue(final long index, final long first, final long second, final CommandContext context) {
+    public Outcome queue(final long index, final long first, final long second, final CommandContext context) {
         context.pending().add(this, index, context.log().term());
         context.pending().addDetails(first, second);
         return Outcome.TAKEN;
     }
 
     /** Stores the selected stream, and queues this reply. */
-    Outcome store(final long value, final CommandContext context) {
+    public Outcome store(final long value, final CommandContext context) {
         final StreamWriter writer = context.log().streams().writer();
         writer.store();
         return queue(writer.endBatch(), value, 0, context);
     }
 
     /** Queues the reply 0 to a command that changed nothing. */
-    static Outcome unchanged(final CommandContext context) {
+    public static Outcome unchanged(final CommandContext context) {
         final ReplicatedLog log = context.log();
         context.pending().add(Unchanged.ZERO, log.requestRead(), log.term());
         context.pending().addDetails(log.lastIndex(), 0);
@@ -44,7 +44,7 @@ enum WriteReply implements Completion {
     }
 
     /** Sends an error that depends on a stream's state, once that state is committed and known to be current. */
-    static Outcome refuse(final String error, final CommandContext context) {
+    public static Outcome refuse(final String error, final CommandContext context) {
         return DeferredReply.read(replies -> replies.error(error), context);
     }
 

@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
@@ -13,9 +13,9 @@ import io.quorumlog.stream.StreamId;
  *
  * @param lastIndex the log's end at the time of the request
  */
-record DuplicateReply(long ms, long sequence, long lastIndex) implements Completion {
+public record DuplicateReply(long ms, long sequence, long lastIndex) implements Completion {
     /** A slot must be free. */
-    static Outcome queue(final StreamId id, final CommandContext context) {
+    public static Outcome queue(final StreamId id, final CommandContext context) {
         final ReplicatedLog log = context.log();
         final DuplicateReply reply = new DuplicateReply(id.ms(), id.sequence(), log.lastIndex());
         context.pending().add(reply, log.requestRead(), log.term());

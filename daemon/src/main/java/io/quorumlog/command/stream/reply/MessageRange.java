@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
@@ -10,9 +10,9 @@ import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 
 /** Writes the messages between two IDs of a stream's snapshot, each as {@code [ID, fields]}. */
-final class MessageRange implements ReplyPlan.Step {
-    static final StreamId LOWEST = new StreamId();
-    static final StreamId HIGHEST = new StreamId().set(StreamId.MAX, StreamId.MAX);
+public final class MessageRange implements ReplyPlan.Step {
+    public static final StreamId LOWEST = new StreamId();
+    public static final StreamId HIGHEST = new StreamId().set(StreamId.MAX, StreamId.MAX);
 
     private static final long NONE = 0;
 
@@ -33,7 +33,7 @@ final class MessageRange implements ReplyPlan.Step {
     private int openOffset;
 
     /** Both IDs are included, and must not change. */
-    MessageRange(
+    public MessageRange(
             final byte[] snapshot, final StreamId from, final StreamId to, final long most, final boolean isReversed) {
         this.snapshot = snapshot;
         this.from = from;
@@ -43,7 +43,7 @@ final class MessageRange implements ReplyPlan.Step {
     }
 
     /** The first or last message of a stream that is not empty, without an array around it. */
-    static MessageRange single(final byte[] snapshot, final boolean isLast) {
+    public static MessageRange single(final byte[] snapshot, final boolean isLast) {
         final MessageRange range = new MessageRange(snapshot, LOWEST, HIGHEST, 1, isLast);
         range.isArray = false;
         return range;

@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
@@ -9,7 +9,7 @@ import io.quorumlog.command.ReplicatedLog;
  * files with its messages stay until then, even if the messages are deleted or moved.
  */
 public class PlannedReply implements ActiveCommand {
-    enum State {
+    public enum State {
         WAITING,
         WRITING,
         OVER,
@@ -17,10 +17,10 @@ public class PlannedReply implements ActiveCommand {
         BROKEN
     }
 
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = Long.MAX_VALUE;
 
-    final CommandContext context;
-    final ReplicatedLog log;
+    public final CommandContext context;
+    public final ReplicatedLog log;
 
     private ReplyPlan plan = new ReplyPlan();
     private State state = State.WAITING;
@@ -29,28 +29,28 @@ public class PlannedReply implements ActiveCommand {
     private boolean awaitsRoom;
     private long pollNs = NEVER;
 
-    PlannedReply(final CommandContext context) {
+    public PlannedReply(final CommandContext context) {
         this.context = context;
         log = context.log();
     }
 
     /** Takes a plan that was made from the current table, instead of any earlier one. */
-    final void setPlan(final ReplyPlan newPlan) {
+    public final void setPlan(final ReplyPlan newPlan) {
         plan = newPlan;
         pinnedIndex = plan.hasMessages() ? log.streams().neededFrom() : NEVER;
     }
 
-    final ReplyPlan plan() {
+    public final ReplyPlan plan() {
         return plan;
     }
 
     /** The plan will not be written. */
-    final void releaseFiles() {
+    public final void releaseFiles() {
         pinnedIndex = NEVER;
     }
 
     /** Whether a snapshot has replaced the log, and with it the plan's messages. */
-    final boolean areMessagesLost() {
+    public final boolean areMessagesLost() {
         return pinnedIndex <= log.baseIndex();
     }
 
@@ -61,7 +61,7 @@ public class PlannedReply implements ActiveCommand {
         return isHeld;
     }
 
-    final boolean isWaiting() {
+    public final boolean isWaiting() {
         return state == State.WAITING;
     }
 
@@ -91,7 +91,7 @@ public class PlannedReply implements ActiveCommand {
         end(State.OVER);
     }
 
-    void end(final State last) {
+    public void end(final State last) {
         state = last;
         hold(0);
     }

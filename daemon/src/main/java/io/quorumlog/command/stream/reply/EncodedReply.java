@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ReadMemory;
@@ -15,7 +15,7 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A part of a reply that is encoded at once, because it describes rows that may change before the client takes it. */
-final class EncodedReply implements ReplyOutput {
+public final class EncodedReply implements ReplyOutput {
     /** Leaves room for the rest of the plan. */
     private static final int MAX_BYTES = ReadMemory.SHARED_BYTES - 16 * 1024;
 
@@ -25,7 +25,7 @@ final class EncodedReply implements ReplyOutput {
 
     private static final String ADVICE = "; ask for fewer entries, or delete unused groups and consumers";
 
-    final Replies replies;
+    public final Replies replies;
 
     private final Streams streams;
     private final long lastStep;
@@ -36,7 +36,7 @@ final class EncodedReply implements ReplyOutput {
     private int length;
     private boolean isTooSlow;
 
-    EncodedReply(final CommandContext context) {
+    public EncodedReply(final CommandContext context) {
         streams = context.log().streams();
         lastStep = streams.work().steps() + Work.MAX_STEPS;
         replies = new Replies(this, context.node().traffic().errors());
@@ -44,22 +44,22 @@ final class EncodedReply implements ReplyOutput {
     }
 
     /** The number of the selected stream's messages after an ID. That may take disk reads, so it is found while sending. */
-    void lag(final StreamId after) {
+    public void lag(final StreamId after) {
         lagOffsets.addInt(length);
         lagIds.add(after);
     }
 
-    void id(final StreamId id) {
+    public void id(final StreamId id) {
         IdText.write(this, id.ms(), id.sequence());
     }
 
-    void field(final String name, final long value) {
+    public void field(final String name, final long value) {
         replies.bulk(name);
         replies.integer(value);
     }
 
     /** Loops must stop when this is false. The reply is then an error. */
-    boolean mayContinue() {
+    public boolean mayContinue() {
         isTooSlow = isTooSlow || streams.work().steps() > lastStep;
         return !isTooSlow && !isOverfull();
     }
@@ -74,7 +74,7 @@ final class EncodedReply implements ReplyOutput {
     }
 
     /** Returns the plan with this as its next step, or else the plan of an error. */
-    ReplyPlan addTo(final ReplyPlan plan) {
+    public ReplyPlan addTo(final ReplyPlan plan) {
         streams.work().add(bytes() / BYTES_PER_STEP);
         if (isOverfull() || isTooSlow) {
             return ReplyPlan.error("ERR the reply would " + (isTooSlow ? "take too long" : "exceed 4 MiB") + ADVICE);

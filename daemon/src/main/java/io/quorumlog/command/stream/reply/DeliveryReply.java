@@ -1,4 +1,4 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
@@ -12,7 +12,7 @@ import io.quorumlog.command.ReplicatedLog;
  * The reply to XREADGROUP or a claim. It waits in the connection's queue like that of any other change, so a message reaches
  * a consumer only once its delivery is committed. It then writes its plan as the client accepts it.
  */
-final class DeliveryReply extends PlannedReply implements Completion {
+public final class DeliveryReply extends PlannedReply implements Completion {
     private final int changes;
     private final boolean closesOnFailover;
     private final long planIndex;
@@ -28,7 +28,7 @@ final class DeliveryReply extends PlannedReply implements Completion {
     }
 
     /** Whether there is memory for a plan. To be asked before the change, which can't be undone. */
-    static boolean fits(final int planBytes, final CommandContext context) {
+    public static boolean fits(final int planBytes, final CommandContext context) {
         final ReadMemory memory = context.node().readMemory();
         return memory.resize(0, planBytes) && memory.resize(planBytes, 0);
     }
@@ -39,7 +39,7 @@ final class DeliveryReply extends PlannedReply implements Completion {
      * @param changes how many the command has made; each may be a batch of its own, and the last one ends the log
      * @param closesOnFailover whether losing leadership closes the connection instead of causing an error
      */
-    static Outcome send(
+    public static Outcome send(
             final ReplyPlan plan, final int changes, final boolean closesOnFailover, final CommandContext context) {
         final DeliveryReply reply = new DeliveryReply(plan, changes, closesOnFailover, context);
         final ReplicatedLog log = context.log();
