@@ -1,5 +1,9 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.ProcessGuard;
+import io.quorumlog.bench.load.AppendPipe;
+import io.quorumlog.bench.load.LoadResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

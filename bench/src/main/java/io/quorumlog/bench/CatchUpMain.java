@@ -1,5 +1,10 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.ClosedLoop;
+import io.quorumlog.bench.load.LoadResult;
+import io.quorumlog.bench.load.OpenLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;

@@ -1,5 +1,9 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.ClosedLoop;
+import io.quorumlog.bench.load.Crowd;
+import io.quorumlog.bench.load.LoadResult;
+import io.quorumlog.bench.load.OpenLoop;
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
 import java.util.List;
@@ -9,9 +13,9 @@ import java.util.List;
  *
  * @param inFlight appends in flight over all writers; 0 for a fixed rate
  */
-record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
-    static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
-    static final ClientLoad PIPELINES = new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0);
+public record ClientLoad(String name, String title, int writers, int inFlight, int tails) {
+    public static final ClientLoad ONE = new ClientLoad("1", "1 client, one append at a time", 1, 1, 0);
+    public static final ClientLoad PIPELINES = new ClientLoad("pipelines", "8 clients, 128 appends each", 8, 1024, 0);
     static final ClientLoad UNREAD = new ClientLoad("tails-0", "1 client at 2,000/s, no consumers", 1, 0, 0);
 
     /** Makes many short turns. The JVM compiles a node's loop only after some ten thousand of them. */

@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.AppendPipe;
+import io.quorumlog.bench.load.LoadResult;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,7 @@
 package io.quorumlog.bench;
 
 import io.quorumlog.bench.CompareTable.Metric;
+import io.quorumlog.bench.load.LoadResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

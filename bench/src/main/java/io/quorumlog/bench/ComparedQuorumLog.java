@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.client.QuorumLogClient;
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,11 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.Append;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /** A log that runs on this machine, and is measured in turn with others. */
-interface Contender extends AutoCloseable {
+public interface Contender extends AutoCloseable {
     int PAYLOAD_BYTES = 128;
 
     String name();

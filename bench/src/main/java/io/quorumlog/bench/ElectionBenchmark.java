@@ -1,5 +1,10 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.Asker;
+import io.quorumlog.bench.load.ClosedLoop;
+import io.quorumlog.bench.load.SharpTimers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

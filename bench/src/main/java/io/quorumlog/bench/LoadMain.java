@@ -1,5 +1,11 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.Append;
+import io.quorumlog.bench.load.ClosedLoop;
+import io.quorumlog.bench.load.LoadResult;
+import io.quorumlog.bench.load.OpenLoop;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.PasswordPrompt;

@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.load.Append;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Runs a command of {@code scripts/bench} that is no JMH benchmark. */
-final class Program {
+public final class Program {
     private static final int WRONG_ARGUMENTS = 2;
     private static final int FAILED = 1;
 
@@ -17,7 +17,7 @@ final class Program {
      *
      * @return the exit status: 0, 1 if it failed, 2 for wrong arguments
      */
-    static int run(final String name, final Callable<Integer> command, final String... arguments) {
+    public static int run(final String name, final Callable<Integer> command, final String... arguments) {
         final CommandLine commandLine = new CommandLine(command);
         commandLine.setParameterExceptionHandler((e, given) -> {
             System.err.println("bench: " + name + ": " + e.getMessage() + "; see scripts/bench " + name + " --help");
@@ -31,7 +31,7 @@ final class Program {
     }
 
     /** Ends the command, with status 2, unless an option is right. */
-    static void check(final CommandSpec spec, final boolean isRight, final String option, final String rule) {
+    public static void check(final CommandSpec spec, final boolean isRight, final String option, final String rule) {
         if (!isRight) {
             throw new ParameterException(spec.commandLine(), option + ": " + rule);
         }

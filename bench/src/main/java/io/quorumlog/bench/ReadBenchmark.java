@@ -1,5 +1,9 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.ClosedLoop;
+import io.quorumlog.bench.load.EntryStream;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,5 +1,9 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.cluster.ProcessGuard;
+import io.quorumlog.bench.load.Append;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * One Redis, or Valkey, that flushes each entry of a stream. Readers subscribe to a channel, which is the cheapest way
  * there to follow entries. It takes no snapshot and never rewrites its file, so that nothing but the load slows it.
  */
-final class RedisContender implements Contender {
+public final class RedisContender implements Contender {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -25,7 +29,7 @@ final class RedisContender implements Contender {
     private final Process process;
 
     /** @throws IOException if the program can't be started */
-    RedisContender(final String program) throws IOException {
+    public RedisContender(final String program) throws IOException {
         this.program = program;
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         final Path directory = LocalCluster.newDirectory("redis");

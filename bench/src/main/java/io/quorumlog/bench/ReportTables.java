@@ -1,5 +1,8 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.Append;
 import io.quorumlog.processes.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;

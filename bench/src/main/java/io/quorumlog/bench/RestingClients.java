@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.Crowd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

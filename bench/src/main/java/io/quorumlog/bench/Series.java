@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.LoadResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -8,7 +9,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /** One load's results at one contender, round by round. */
-final class Series {
+public final class Series {
     static final ToDoubleFunction<LoadResult> RATE = LoadResult::appendsPerSecond;
     static final ToDoubleFunction<LoadResult> P50 = result -> result.percentileMs(50);
     static final ToDoubleFunction<LoadResult> P99 = result -> result.percentileMs(99);
@@ -55,7 +56,7 @@ final class Series {
         return median(rounds.stream().mapToDouble(figure));
     }
 
-    static double median(final DoubleStream values) {
+    public static double median(final DoubleStream values) {
         final double[] sorted = values.sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }

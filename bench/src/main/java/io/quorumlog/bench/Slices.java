@@ -1,5 +1,8 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.load.Append;
+import io.quorumlog.bench.load.ClosedLoop;
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,8 +13,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** One load that runs in short slices over the same connections, with the time and the CPU time that they took. */
-final class Slices implements AutoCloseable {
-    static final String HEADER = "appends/s   CPU ns per append: leader  follower      load";
+public final class Slices implements AutoCloseable {
+    public static final String HEADER = "appends/s   CPU ns per append: leader  follower      load";
 
     private static final double NORMAL_QUANTILE_975 = 1.96;
 
@@ -24,7 +27,7 @@ final class Slices implements AutoCloseable {
     private ClosedLoop loop;
     private long appends;
 
-    Slices(final LocalCluster cluster, final ClientLoad load, final Append append) throws IOException {
+    public Slices(final LocalCluster cluster, final ClientLoad load, final Append append) throws IOException {
         final int leader = cluster.awaitLeader();
         processes = new ArrayList<>(cluster.processesFrom(leader));
         processes.add(ProcessHandle.current());
@@ -41,11 +44,11 @@ final class Slices implements AutoCloseable {
     }
 
     /** Runs a slice that does not count. */
-    void warmUp(final long sliceNs) throws IOException {
+    public void warmUp(final long sliceNs) throws IOException {
         loop.burst(sliceNs);
     }
 
-    void measure(final long sliceNs) throws IOException {
+    public void measure(final long sliceNs) throws IOException {
         addCpuTimes(-1);
         final long startNs = System.nanoTime();
         final long acknowledged = loop.burst(sliceNs);
@@ -67,7 +70,7 @@ final class Slices implements AutoCloseable {
     }
 
     /** The columns of {@link #HEADER}. */
-    String text() {
+    public String text() {
         return String.format(
                 Locale.ROOT,
                 "%,9.0f %,27d %,9d %,9d",
@@ -78,7 +81,7 @@ final class Slices implements AutoCloseable {
     }
 
     /** Divides the mean rates, and gives the 95% confidence interval that follows from the pairs of slices. */
-    static String ratio(final List<Double> dividends, final List<Double> divisors) {
+    public static String ratio(final List<Double> dividends, final List<Double> divisors) {
         final int pairs = dividends.size();
         final double ratio = mean(dividends) / mean(divisors);
         final double squares = IntStream.range(0, pairs)
@@ -88,12 +91,12 @@ final class Slices implements AutoCloseable {
         return String.format(Locale.ROOT, "%.3f (%.3f to %.3f)", ratio, ratio - margin, ratio + margin);
     }
 
-    static double mean(final List<Double> values) {
+    public static double mean(final List<Double> values) {
         return values.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
     }
 
     /** Appends per second, slice by slice. */
-    List<Double> rates() {
+    public List<Double> rates() {
         return rates;
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.Users;
+import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.certificates.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

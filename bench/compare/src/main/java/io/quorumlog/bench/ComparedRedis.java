@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;

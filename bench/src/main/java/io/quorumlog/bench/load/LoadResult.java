@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -11,18 +11,18 @@ import org.HdrHistogram.Histogram;
  * @param durationNs how long the load was measured
  * @param unanswered appends that were refused, or had no reply when their connection ended
  */
-record LoadResult(Histogram latencies, long durationNs, long unanswered) {
+public record LoadResult(Histogram latencies, long durationNs, long unanswered) {
     private static final double[] PERCENTILES = {50, 90, 99, 99.9, 99.99, 100};
     private static final String[] NAMES = {"p50", "p90", "p99", "p99.9", "p99.99", "max"};
     private static final double NS_PER_MS = 1e6;
 
     /** Acknowledged appends a second. */
-    double appendsPerSecond() {
+    public double appendsPerSecond() {
         return latencies.getTotalCount() * (double) TimeUnit.SECONDS.toNanos(1) / durationNs;
     }
 
     /** For a person: two lines. */
-    String text() {
+    public String text() {
         return String.format(
                 Locale.ROOT,
                 "%,.0f appends/s, %d unanswered%nlatency in ms:%s",
@@ -32,7 +32,7 @@ record LoadResult(Histogram latencies, long durationNs, long unanswered) {
     }
 
     /** The percentiles in ms, each with its name and a blank before it. */
-    String latencyText() {
+    public String latencyText() {
         final StringBuilder text = new StringBuilder();
         for (int i = 0; i < NAMES.length; i++) {
             text.append(String.format(Locale.ROOT, " %s %.3f", NAMES[i], percentileMs(PERCENTILES[i])));
@@ -41,7 +41,7 @@ record LoadResult(Histogram latencies, long durationNs, long unanswered) {
     }
 
     /** The members of a JSON object. */
-    String json() {
+    public String json() {
         final StringBuilder json = new StringBuilder();
         json.append(String.format(
                 Locale.ROOT,
@@ -57,7 +57,7 @@ record LoadResult(Histogram latencies, long durationNs, long unanswered) {
         return json.append('}').toString();
     }
 
-    double percentileMs(final double percentile) {
+    public double percentileMs(final double percentile) {
         return latencies.getValueAtPercentile(percentile) / NS_PER_MS;
     }
 }

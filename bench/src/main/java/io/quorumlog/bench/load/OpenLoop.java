@@ -1,6 +1,7 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
-import io.quorumlog.bench.AppendPipe.RefusedException;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.AppendPipe.RefusedException;
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,7 +21,7 @@ import org.HdrHistogram.Histogram;
  *
  * <p>The caller's thread sends; each connection has a thread that reads.
  */
-final class OpenLoop implements AutoCloseable {
+public final class OpenLoop implements AutoCloseable {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long LAST_REPLIES_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -47,18 +48,18 @@ final class OpenLoop implements AutoCloseable {
     private volatile boolean isStopped;
 
     /** @param servers members, of which one leads */
-    OpenLoop(final List<InetSocketAddress> servers, final int connections, final int payloadBytes) {
+    public OpenLoop(final List<InetSocketAddress> servers, final int connections, final int payloadBytes) {
         this(servers, Access.ANONYMOUS, connections, payloadBytes);
     }
 
     /** The same for a guarded cluster. */
-    OpenLoop(
+    public OpenLoop(
             final List<InetSocketAddress> servers, final Access access, final int connections, final int payloadBytes) {
         this(servers, true, access, connections, Append.of(payloadBytes));
     }
 
     /** One connection to one server, which is not asked whether it leads. */
-    OpenLoop(final InetSocketAddress server, final Append append) {
+    public OpenLoop(final InetSocketAddress server, final Append append) {
         this(List.of(server), false, Access.ANONYMOUS, 1, append);
     }
 
@@ -80,7 +81,7 @@ final class OpenLoop implements AutoCloseable {
      *
      * @param rate appends a second
      */
-    LoadResult run(final double rate, final long warmUpNs, final long measureNs) throws IOException {
+    public LoadResult run(final double rate, final long warmUpNs, final long measureNs) throws IOException {
         SharpTimers.use();
         connect();
         final double intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
@@ -116,7 +117,7 @@ final class OpenLoop implements AutoCloseable {
     }
 
     /** Ends a run before its time. Any thread. */
-    void stop() {
+    public void stop() {
         isStopped = true;
     }
 

@@ -1,5 +1,6 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.Slices;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
 import org.agrona.CloseHelper;
 
 /** Many connections that each send one command. One thread reads whatever comes for them, and only counts it. */
-final class Crowd implements AutoCloseable {
+public final class Crowd implements AutoCloseable {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -31,12 +31,13 @@ final class Crowd implements AutoCloseable {
     private volatile Exception failure;
 
     /** Returns when each connection has its first reply. */
-    Crowd(final InetSocketAddress server, final int size, final String command) throws IOException {
+    public Crowd(final InetSocketAddress server, final int size, final String command) throws IOException {
         this(server, size, unused -> command);
     }
 
     /** The same with a command for each connection's number. */
-    Crowd(final InetSocketAddress server, final int size, final IntFunction<String> commands) throws IOException {
+    public Crowd(final InetSocketAddress server, final int size, final IntFunction<String> commands)
+            throws IOException {
         try {
             for (int i = 0; i < size; i++) {
                 final Reader reader = new Reader(SocketChannel.open(server), new AtomicLong());
@@ -55,7 +56,7 @@ final class Crowd implements AutoCloseable {
     }
 
     /** Waits until each connection has got at least so many bytes. */
-    void awaitBytes(final long least) throws IOException {
+    public void awaitBytes(final long least) throws IOException {
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
         for (final Reader reader : readers) {
             while (reader.bytes.get() < least) {

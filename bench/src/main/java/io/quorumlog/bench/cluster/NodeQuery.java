@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.cluster;
 
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Asks a node for something, outside of what is measured: over a new connection each time, or over one that is kept.
  */
-final class NodeQuery implements AutoCloseable {
+public final class NodeQuery implements AutoCloseable {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     /** Timeout for nodes that may be paused: their kernel still accepts connections, but no answer comes. */
     private static final long PROBE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -25,32 +25,32 @@ final class NodeQuery implements AutoCloseable {
     private final NodeConnection connection;
     private final long timeoutNs;
 
-    NodeQuery(final InetSocketAddress address) throws IOException {
+    public NodeQuery(final InetSocketAddress address) throws IOException {
         this(address, Access.ANONYMOUS, TIMEOUT_NS);
     }
 
-    NodeQuery(final InetSocketAddress address, final Access access, final long timeoutNs) throws IOException {
+    public NodeQuery(final InetSocketAddress address, final Access access, final long timeoutNs) throws IOException {
         this.timeoutNs = timeoutNs;
         connection = connect(address, access, timeoutNs);
     }
 
-    static NodeConnection connect(final InetSocketAddress address, final Access access, final long timeoutNs)
+    public static NodeConnection connect(final InetSocketAddress address, final Access access, final long timeoutNs)
             throws IOException {
         return NodeConnection.open(
                 new ServerAddress(address.getHostString(), address.getPort()), access, System.nanoTime() + timeoutNs);
     }
 
     /** Sends a request and does not wait. */
-    void send(final String request) throws IOException {
+    public void send(final String request) throws IOException {
         connection.send(Requests.of(request.split(" ")), System.nanoTime() + timeoutNs);
     }
 
-    Reply receive() throws IOException {
+    public Reply receive() throws IOException {
         return connection.receive(System.nanoTime() + timeoutNs);
     }
 
     /** Sends requests as one pipeline, and returns the last reply. An error reply is an exception. */
-    Reply ask(final List<String> requests) throws IOException {
+    public Reply ask(final List<String> requests) throws IOException {
         final ByteArrayOutputStream frames = new ByteArrayOutputStream();
         requests.forEach(request -> frames.writeBytes(Requests.of(request.split(" "))));
         connection.send(frames.toByteArray(), System.nanoTime() + timeoutNs);
@@ -64,7 +64,7 @@ final class NodeQuery implements AutoCloseable {
         return last;
     }
 
-    Reply ask(final String request) throws IOException {
+    public Reply ask(final String request) throws IOException {
         return ask(List.of(request));
     }
 
@@ -74,7 +74,7 @@ final class NodeQuery implements AutoCloseable {
     }
 
     /** What STATUS says, by key; empty if the node does not answer. */
-    static Map<String, String> status(final InetSocketAddress address) {
+    public static Map<String, String> status(final InetSocketAddress address) {
         try (NodeQuery query = new NodeQuery(address, Access.ANONYMOUS, PROBE_TIMEOUT_NS)) {
             query.send("STATUS");
             return query.receive() instanceof Reply.Bulk text ? StatusText.values(text.text()) : Map.of();
@@ -97,12 +97,13 @@ final class NodeQuery implements AutoCloseable {
      *
      * @throws IOException if none is found, and a member refuses to say more to us
      */
-    static InetSocketAddress findLeader(final List<InetSocketAddress> members, final Access access) throws IOException {
+    public static InetSocketAddress findLeader(final List<InetSocketAddress> members, final Access access)
+            throws IOException {
         return findLeader(members, access, PROBE_TIMEOUT_NS);
     }
 
     /** The same for a first contact, which may include the first TLS handshake of a cold JVM. */
-    static InetSocketAddress findLeaderPatiently(final List<InetSocketAddress> members, final Access access)
+    public static InetSocketAddress findLeaderPatiently(final List<InetSocketAddress> members, final Access access)
             throws IOException {
         return findLeader(members, access, TIMEOUT_NS);
     }

@@ -1,5 +1,6 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
+import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
@@ -16,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * asks those again that refused. So it measures the cluster's delay, and adds only the pause of {@value #PAUSE_NS} ns
  * before a member is asked again, and its own sleeps of {@value #SLEEP_NS} ns.
  */
-final class Asker implements AutoCloseable {
+public final class Asker implements AutoCloseable {
     private static final long PAUSE_NS = 250_000;
     private static final long SLEEP_NS = 50_000;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
@@ -25,14 +26,14 @@ final class Asker implements AutoCloseable {
     private final List<Asked> members = new ArrayList<>();
 
     /** Connects to each member. */
-    Asker(final List<InetSocketAddress> addresses) throws IOException {
+    public Asker(final List<InetSocketAddress> addresses) throws IOException {
         for (final InetSocketAddress address : addresses) {
             members.add(new Asked(address));
         }
     }
 
     /** Returns when a member has acknowledged an append that was sent in this call. */
-    void awaitAppend() throws IOException {
+    public void awaitAppend() throws IOException {
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
         for (long nowNs = System.nanoTime(); nowNs - deadlineNs < 0; nowNs = System.nanoTime()) {
             for (final Asked member : members) {

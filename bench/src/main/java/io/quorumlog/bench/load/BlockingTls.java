@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import io.quorumlog.tls.TlsStream;
 import java.io.IOException;

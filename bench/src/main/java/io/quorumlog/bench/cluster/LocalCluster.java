@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.cluster;
 
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.FreePorts;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <p>One thread.
  */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
     /** Other settings in the environment, such as addresses or TLS, would break a benchmark. */
     private static final List<String> INHERITED = List.of("QUORUMLOG_WRITE_MODE", "QUORUMLOG_ELECTION_TIMEOUT_MS");
 
@@ -50,12 +50,12 @@ final class LocalCluster implements AutoCloseable {
      * @param size number of members, 1 to 9
      * @param settings flags that every node gets, such as {@code --durability page-cache}
      */
-    static LocalCluster launch(final int size, final String... settings) {
+    public static LocalCluster launch(final int size, final String... settings) {
         return launch(root(), size, settings);
     }
 
     /** The same with the program of another clone. */
-    static LocalCluster launch(final Path clone, final int size, final String... settings) {
+    public static LocalCluster launch(final Path clone, final int size, final String... settings) {
         try {
             final LocalCluster cluster = new LocalCluster(clone, size, List.of(settings));
             try {
@@ -74,7 +74,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Returns the flags for TLS between members, with the files that {@code scripts/certificates} put in a directory. */
-    static List<String> peerTls(final String certificates) {
+    public static List<String> peerTls(final String certificates) {
         return List.of(
                 "--tls-cert=" + certificates + "/localhost.crt",
                 "--tls-key=" + certificates + "/localhost.key",
@@ -91,41 +91,41 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Makes an empty directory there. */
-    static Path newDirectory(final String prefix) throws IOException {
+    public static Path newDirectory(final String prefix) throws IOException {
         return Files.createTempDirectory(Files.createDirectories(directory()), prefix);
     }
 
     /** The clone that this program is of. */
-    static Path root() {
+    public static Path root() {
         return Path.of(System.getProperty("quorumlog.root", ""));
     }
 
     // Members.
 
     /** Where clients reach the members, in the order of their ids. */
-    List<InetSocketAddress> addresses() {
+    public List<InetSocketAddress> addresses() {
         return addresses;
     }
 
     /** Where clients reach a member. */
-    InetSocketAddress address(final int id) {
+    public InetSocketAddress address(final int id) {
         return addresses.get(id - 1);
     }
 
     /** Where clients reach all members but one. */
-    List<InetSocketAddress> others(final int id) {
+    public List<InetSocketAddress> others(final int id) {
         final List<InetSocketAddress> others = new ArrayList<>(addresses);
         others.remove(id - 1);
         return others;
     }
 
     /** A member other than this one: the next id. */
-    int next(final int id) {
+    public int next(final int id) {
         return id % addresses.size() + 1;
     }
 
     /** Waits for a leader that commits, and until all members have its whole log. Returns the leader's id. */
-    int awaitLeader() {
+    public int awaitLeader() {
         final int[] leader = new int[1];
         processes.await("a leader and all members up to date", () -> {
             final InetSocketAddress found = NodeQuery.findLeader(addresses);
@@ -136,7 +136,7 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** Waits until a member answers STATUS. */
-    void awaitAnswer(final int id) {
+    public void awaitAnswer(final int id) {
         processes.await(
                 "an answer from node " + id,
                 () -> !NodeQuery.status(address(id)).isEmpty());
@@ -155,7 +155,7 @@ final class LocalCluster implements AutoCloseable {
     // Processes.
 
     /** Starts a member on what its directory holds; does not wait. */
-    void start(final int id) throws IOException {
+    public void start(final int id) throws IOException {
         final List<String> command = new ArrayList<>(List.of(
                 clone.resolve("scripts/node").toAbsolutePath().toString(),
                 "--node-id=" + id,
@@ -167,12 +167,12 @@ final class LocalCluster implements AutoCloseable {
         processes.start(id, builder);
     }
 
-    ProcessHandle process(final int id) {
+    public ProcessHandle process(final int id) {
         return processes.get(id).handle();
     }
 
     /** The processes of all members, starting with this one's. */
-    List<ProcessHandle> processesFrom(final int id) {
+    public List<ProcessHandle> processesFrom(final int id) {
         return Stream.iterate(id, this::next)
                 .limit(addresses.size())
                 .map(this::process)
@@ -180,22 +180,22 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** SIGKILL; does not wait. */
-    void kill(final int id) {
+    public void kill(final int id) {
         process(id).destroyForcibly();
     }
 
     /** SIGTERM; does not wait. */
-    void terminate(final int id) {
+    public void terminate(final int id) {
         process(id).destroy();
     }
 
     /** SIGSTOP. */
-    void pause(final int id) {
+    public void pause(final int id) {
         processes.get(id).signal("STOP");
     }
 
     /** SIGCONT. */
-    void resume(final int id) {
+    public void resume(final int id) {
         processes.get(id).signal("CONT");
     }
 
@@ -203,19 +203,19 @@ final class LocalCluster implements AutoCloseable {
      * Waits until a member that was told to end has ended, and starts it again on its data. Does not wait for the
      * start.
      */
-    void restart(final int id) throws IOException {
+    public void restart(final int id) throws IOException {
         processes.get(id).awaitExit();
         start(id);
     }
 
     /** Kills a member and deletes its data. */
-    void wipe(final int id) throws IOException {
+    public void wipe(final int id) throws IOException {
         kill(id);
         processes.get(id).awaitExit();
         FileTree.delete(dataDirectory(id));
     }
 
-    Path dataDirectory(final int id) {
+    public Path dataDirectory(final int id) {
         return processes.directory().resolve("node-" + id);
     }
 

@@ -1,5 +1,12 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.ClientLoad;
+import io.quorumlog.bench.Contender;
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.RedisContender;
+import io.quorumlog.bench.Slices;
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.load.Append;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
  * caller's. A single connection is read in blocking mode, because its next reply is all that there is to wait for.
  * Several connections are read with a selector.
  */
-final class ClosedLoop implements AutoCloseable {
+public final class ClosedLoop implements AutoCloseable {
     private static final long SILENCE_MS = 30_000;
 
     private final List<AppendPipe> pipes = new ArrayList<>();
@@ -28,13 +28,13 @@ final class ClosedLoop implements AutoCloseable {
     private boolean isDraining;
 
     /** @param inFlight appends in flight over all connections; a multiple of their number */
-    ClosedLoop(final InetSocketAddress leader, final int connections, final int inFlight, final int payloadBytes)
+    public ClosedLoop(final InetSocketAddress leader, final int connections, final int inFlight, final int payloadBytes)
             throws IOException {
         this(leader, Access.ANONYMOUS, connections, inFlight, Append.of(payloadBytes));
     }
 
     /** The same for a guarded cluster, or for another server. */
-    ClosedLoop(
+    public ClosedLoop(
             final InetSocketAddress leader,
             final Access access,
             final int connections,
@@ -57,7 +57,7 @@ final class ClosedLoop implements AutoCloseable {
     }
 
     /** Sends as many appends as may be in flight. To be called when none is. */
-    void fill() throws IOException {
+    public void fill() throws IOException {
         isDraining = false;
         final long nowNs = System.nanoTime();
         for (final AppendPipe pipe : pipes) {
@@ -67,7 +67,7 @@ final class ClosedLoop implements AutoCloseable {
     }
 
     /** Waits for an acknowledgement and takes it. The next append has been sent by then. */
-    void awaitAppend() throws IOException {
+    public void awaitAppend() throws IOException {
         while (available == 0) {
             turn();
         }
@@ -75,7 +75,7 @@ final class ClosedLoop implements AutoCloseable {
     }
 
     /** Waits until nothing is in flight, and sends nothing more. */
-    void drain() throws IOException {
+    public void drain() throws IOException {
         isDraining = true;
         while (inFlight() > 0) {
             turn();
@@ -86,7 +86,7 @@ final class ClosedLoop implements AutoCloseable {
     /**
      * Keeps the number in flight for the given times. Counts appends that were sent and acknowledged after the warm-up.
      */
-    LoadResult run(final long warmUpNs, final long measureNs) throws IOException {
+    public LoadResult run(final long warmUpNs, final long measureNs) throws IOException {
         fill();
         final long startNs = System.nanoTime();
         while (System.nanoTime() - startNs < warmUpNs) {
@@ -104,7 +104,7 @@ final class ClosedLoop implements AutoCloseable {
     }
 
     /** Keeps the number in flight for the given time, waits for the last replies, and returns the number of appends. */
-    long burst(final long durationNs) throws IOException {
+    public long burst(final long durationNs) throws IOException {
         final long before = latencies.getTotalCount();
         final long startNs = System.nanoTime();
         fill();
@@ -116,7 +116,7 @@ final class ClosedLoop implements AutoCloseable {
     }
 
     /** Latencies in ns, from when an append was handed to the socket, or had to wait for it. */
-    Histogram latencies() {
+    public Histogram latencies() {
         return latencies;
     }
 

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,11 +9,11 @@ import java.nio.file.Path;
  * wake-ups may fall together. That is too much for a thread that paces a load or polls for a reply. To spin instead
  * would take a core from the nodes.
  */
-final class SharpTimers {
+public final class SharpTimers {
     private SharpTimers() {}
 
     /** Makes the calling thread wake as soon as the kernel can. Does nothing on other systems than Linux. */
-    static void use() {
+    public static void use() {
         try {
             final Path thread = Files.readSymbolicLink(Path.of("/proc/thread-self"));
             Files.writeString(Path.of("/proc").resolve(thread.getFileName()).resolve("timerslack_ns"), "1");

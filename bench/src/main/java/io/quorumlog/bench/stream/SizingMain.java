@@ -1,5 +1,10 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
+import io.quorumlog.bench.load.Append;
+import io.quorumlog.bench.load.AppendPipe;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;

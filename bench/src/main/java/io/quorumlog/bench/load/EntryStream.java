@@ -1,5 +1,6 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
+import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Reads the entries of a log over one connection, from the first to the last and again, and discards them. One thread. */
-final class EntryStream implements AutoCloseable {
+public final class EntryStream implements AutoCloseable {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final String ENTRIES_PER_READ = "10000";
 
@@ -21,7 +22,7 @@ final class EntryStream implements AutoCloseable {
     private int available; // entries received and not taken
 
     /** @param lastIndex index of the log's last entry; after it, reading starts over */
-    EntryStream(final InetSocketAddress member, final boolean isTail, final long lastIndex) throws IOException {
+    public EntryStream(final InetSocketAddress member, final boolean isTail, final long lastIndex) throws IOException {
         this.isTail = isTail;
         this.lastIndex = lastIndex;
         index = lastIndex;
@@ -29,7 +30,7 @@ final class EntryStream implements AutoCloseable {
     }
 
     /** Takes one entry, and waits until there is one. */
-    void awaitEntry() throws IOException {
+    public void awaitEntry() throws IOException {
         if (available == 0) {
             final List<Reply> entries = isTail ? List.of(tail()) : read();
             available = entries.size();

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * Ctrl-C or killed. The guard is a shell that reads the processes' ids from a pipe; each line replaces the one before.
  * It acts when the pipe ends, and the kernel ends the pipe of a process that dies.
  */
-final class ProcessGuard implements AutoCloseable {
+public final class ProcessGuard implements AutoCloseable {
     private static final String SCRIPT = """
             trap '' INT TERM HUP
             processes=
@@ -24,7 +24,7 @@ final class ProcessGuard implements AutoCloseable {
     private final Process shell;
 
     /** @param directory absolute; deleted in the end */
-    ProcessGuard(final Path directory) {
+    public ProcessGuard(final Path directory) {
         try {
             // The guard gets no stream of ours: a program that waits for the end of our streams would wait for the
             // guard, too.
@@ -38,7 +38,7 @@ final class ProcessGuard implements AutoCloseable {
     }
 
     /** Says which processes there are now. */
-    void watch(final Collection<ProcessHandle> processes) {
+    public void watch(final Collection<ProcessHandle> processes) {
         final String line = processes.stream()
                         .filter(ProcessHandle::isAlive)
                         .map(process -> Long.toString(process.pid()))

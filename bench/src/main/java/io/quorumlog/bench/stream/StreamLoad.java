@@ -1,5 +1,6 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.Contender;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,5 +1,11 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.Contender;
+import io.quorumlog.bench.Program;
+import io.quorumlog.bench.RedisContender;
+import io.quorumlog.bench.Slices;
+import io.quorumlog.bench.cluster.LocalCluster;
+import io.quorumlog.bench.cluster.NodeQuery;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.cluster;
 
 import io.quorumlog.processes.NodeProcess;
 import java.io.File;
@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  * The numbered processes of a cluster, with a new directory for their data and output. {@link ProcessGuard} ends them
  * and deletes the directory. One thread.
  */
-final class ProcessGroup implements AutoCloseable {
+public final class ProcessGroup implements AutoCloseable {
     private static final int PATIENCE_S = 60;
     private static final int PAUSE_MS = 20;
     private static final int LOG_LINES = 20;
@@ -22,17 +22,17 @@ final class ProcessGroup implements AutoCloseable {
     private final ProcessGuard guard;
     private final Map<Integer, NodeProcess> processes = new TreeMap<>();
 
-    ProcessGroup(final String directoryPrefix) throws IOException {
+    public ProcessGroup(final String directoryPrefix) throws IOException {
         directory = LocalCluster.newDirectory(directoryPrefix);
         guard = new ProcessGuard(directory);
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Starts a process in place of an earlier one with that id, which must have ended. Does not wait. */
-    void start(final int id, final ProcessBuilder builder) {
+    public void start(final int id, final ProcessBuilder builder) {
         final Path output = directory.resolve("node-" + id + ".log");
         builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
@@ -41,12 +41,12 @@ final class ProcessGroup implements AutoCloseable {
         guard.watch(processes.values().stream().map(NodeProcess::handle).toList());
     }
 
-    NodeProcess get(final int id) {
+    public NodeProcess get(final int id) {
         return processes.get(id);
     }
 
     /** Waits for a condition. Fails if a process has ended, or after {@value #PATIENCE_S} s. */
-    void await(final String what, final BooleanSupplier condition) {
+    public void await(final String what, final BooleanSupplier condition) {
         final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import io.quorumlog.client.internal.Requests;
 import java.nio.ByteBuffer;
@@ -11,19 +11,19 @@ import java.util.Random;
  * @param replyLines lines that the server answers with
  * @param isOnce whether each connection registers a writer and sends APPENDONCE; then the request is only a payload
  */
-record Append(byte[] request, int replyLines, boolean isOnce) {
+public record Append(byte[] request, int replyLines, boolean isOnce) {
     /** An APPEND. */
-    static Append of(final int payloadBytes) {
+    public static Append of(final int payloadBytes) {
         return of(payloadBytes, 1, "APPEND");
     }
 
     /** An APPENDONCE. */
-    static Append once(final int payloadBytes) {
+    public static Append once(final int payloadBytes) {
         return new Append(new byte[payloadBytes], 1, true);
     }
 
     /** A command whose last argument is the payload. */
-    static Append of(final int payloadBytes, final int replyLines, final String... words) {
+    public static Append of(final int payloadBytes, final int replyLines, final String... words) {
         final byte[][] arguments = new byte[words.length + 1][];
         for (int i = 0; i < words.length; i++) {
             arguments[i] = words[i].getBytes(StandardCharsets.US_ASCII);
@@ -34,7 +34,7 @@ record Append(byte[] request, int replyLines, boolean isOnce) {
     }
 
     /** This command and another one, which count as one append. */
-    Append and(final Append next) {
+    public Append and(final Append next) {
         return new Append(Requests.joined(request, next.request), replyLines + next.replyLines, false);
     }
 

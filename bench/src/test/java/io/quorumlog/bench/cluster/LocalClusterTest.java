@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,5 +1,6 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
+import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.tls.TlsStream;
@@ -23,7 +24,7 @@ import org.agrona.BitUtil;
  *
  * <p>Two threads at most: one adds and flushes, one receives.
  */
-final class AppendPipe implements AutoCloseable {
+public final class AppendPipe implements AutoCloseable {
     /** Longest latency that is recorded; longer ones count as this. */
     private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(10);
 
@@ -66,7 +67,7 @@ final class AppendPipe implements AutoCloseable {
      *
      * @param mostInFlight sizes the buffers, so that a thousand connections with one append each stay small
      */
-    AppendPipe(final InetSocketAddress leader, final Access access, final Append append, final int mostInFlight)
+    public AppendPipe(final InetSocketAddress leader, final Access access, final Append append, final int mostInFlight)
             throws IOException {
         replyLines = append.replyLines();
         replies = ByteBuffer.allocateDirect(Math.min(REPLIES_BYTES / REPLY_BYTES, mostInFlight) * REPLY_BYTES);
@@ -98,7 +99,7 @@ final class AppendPipe implements AutoCloseable {
     }
 
     /** A histogram for {@link #receive}, of ns. */
-    static Histogram newHistogram() {
+    public static Histogram newHistogram() {
         return new Histogram(LONGEST_NS, 3);
     }
 
@@ -130,7 +131,7 @@ final class AppendPipe implements AutoCloseable {
      *
      * @param timeNs the {@code System.nanoTime()} from which on their latency counts
      */
-    void add(final int count, final long timeNs) {
+    public void add(final int count, final long timeNs) {
         final int next = (int) (slots & counts.length - 1);
         sentNs[next] = timeNs;
         counts[next] = count;
@@ -140,7 +141,7 @@ final class AppendPipe implements AutoCloseable {
     }
 
     /** Writes; returns whether all is written, which in blocking mode it is. */
-    boolean flush() throws IOException {
+    public boolean flush() throws IOException {
         while (owedBytes > 0) {
             requests.limit((int) Math.min(requests.capacity(), phase + owedBytes))
                     .position(phase);
@@ -166,7 +167,7 @@ final class AppendPipe implements AutoCloseable {
     }
 
     /** Appends added and not answered. */
-    long inFlight() {
+    public long inFlight() {
         return added - answered;
     }
 
@@ -180,7 +181,7 @@ final class AppendPipe implements AutoCloseable {
      * @return number of acknowledged appends
      * @throws RefusedException if a reply is an error; the pipe is of no use then
      */
-    int receive(final Histogram latencies) throws IOException {
+    public int receive(final Histogram latencies) throws IOException {
         int acknowledged = receiveOnce(latencies);
         while (stream == tls && tls.mayHoldBytes()) {
             acknowledged += receiveOnce(latencies);

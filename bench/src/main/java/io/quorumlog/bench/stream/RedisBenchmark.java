@@ -1,7 +1,8 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.bench.Slices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.load;
 
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;

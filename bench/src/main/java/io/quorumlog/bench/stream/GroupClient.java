@@ -1,7 +1,8 @@
-package io.quorumlog.bench;
+package io.quorumlog.bench.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;

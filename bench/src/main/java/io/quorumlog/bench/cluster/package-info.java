@@ -1,0 +1,2 @@
+/** Starts, queries and stops the clusters that benchmarks measure. */
+package io.quorumlog.bench.cluster;

@@ -1,0 +1,2 @@
+/** Load generators and their results. */
+package io.quorumlog.bench.load;

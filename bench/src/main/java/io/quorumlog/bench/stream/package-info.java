@@ -1,0 +1,2 @@
+/** Benchmarks of streams and consumer groups. */
+package io.quorumlog.bench.stream;
