@@ -1,9 +1,9 @@
 package io.quorumlog.bench;
 
 import io.quorumlog.bench.load.ClosedLoop;
-import io.quorumlog.bench.load.Crowd;
 import io.quorumlog.bench.load.LoadResult;
 import io.quorumlog.bench.load.OpenLoop;
+import io.quorumlog.bench.load.ReaderPool;
 import io.quorumlog.client.internal.Access;
 import java.io.IOException;
 import java.util.List;
@@ -49,7 +49,7 @@ public record ClientLoad(String name, String title, int writers, int inFlight, i
                 return load.run(warmUpNs, measureNs);
             }
         }
-        try (Crowd readers = new Crowd(target.address(), tails, target.follow());
+        try (ReaderPool readers = new ReaderPool(target.address(), tails, target.follow());
                 OpenLoop load = new OpenLoop(target.address(), target.followedAppend())) {
             final LoadResult result = load.run(RATE, warmUpNs, measureNs);
             if (result.unanswered() > 0) {

@@ -2,9 +2,9 @@ package io.quorumlog.bench;
 
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.bench.cluster.NodeQuery;
-import io.quorumlog.bench.load.Asker;
 import io.quorumlog.bench.load.ClosedLoop;
-import io.quorumlog.bench.load.SharpTimers;
+import io.quorumlog.bench.load.FailoverProbe;
+import io.quorumlog.bench.load.TimerSlack;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * How long a cluster of three processes takes no appends when it changes its leader. The time begins with what happens
- * to the leader. It ends when another member acknowledges an append that was sent after that ({@link Asker}).
+ * to the leader. It ends when another member acknowledges an append that was sent after that ({@link FailoverProbe}).
  *
  * <p>Before each measurement all members are up to date, have had a little load, and a second for their compilers. A
  * member that was just restarted is slow for a while, and takes the processor from the others.
@@ -58,7 +58,7 @@ public class ElectionBenchmark {
     private LocalCluster cluster;
     private int leader;
     private NodeQuery leaderQuery;
-    private Asker asker;
+    private FailoverProbe probe;
     private Repair repair;
 
     /** Brings the old leader back after a measurement. */
@@ -92,9 +92,9 @@ public class ElectionBenchmark {
         while (System.nanoTime() - restedNs < 0) {
             LockSupport.parkNanos(REST_NS);
         }
-        SharpTimers.use();
+        TimerSlack.minimize();
         leaderQuery = new NodeQuery(cluster.address(leader));
-        asker = new Asker(cluster.others(leader));
+        probe = new FailoverProbe(cluster.others(leader));
     }
 
     /** The leader's process dies ({@code kill -9}). */
@@ -102,7 +102,7 @@ public class ElectionBenchmark {
     public void kill() throws IOException {
         repair = () -> cluster.restart(leader);
         cluster.kill(leader);
-        asker.awaitAppend();
+        probe.awaitAppend();
     }
 
     /** The leader falls silent, its connections stay ({@code SIGSTOP}). */
@@ -110,7 +110,7 @@ public class ElectionBenchmark {
     public void silence() throws IOException {
         repair = () -> cluster.resume(leader);
         cluster.pause(leader);
-        asker.awaitAppend();
+        probe.awaitAppend();
     }
 
     /** The leader is stopped as an operator would ({@code SIGTERM}). */
@@ -118,7 +118,7 @@ public class ElectionBenchmark {
     public void stop() throws IOException {
         repair = () -> cluster.restart(leader);
         cluster.terminate(leader);
-        asker.awaitAppend();
+        probe.awaitAppend();
     }
 
     /** The leader is told to hand over ({@code TRANSFER}). */
@@ -126,13 +126,13 @@ public class ElectionBenchmark {
     public void transfer() throws IOException {
         repair = leaderQuery::receive;
         leaderQuery.send("TRANSFER " + cluster.next(leader));
-        asker.awaitAppend();
+        probe.awaitAppend();
     }
 
     /** Makes the cluster whole again. */
     @TearDown(Level.Iteration)
     public void repair() throws IOException {
-        asker.close();
+        probe.close();
         repair.run();
         leaderQuery.close();
     }

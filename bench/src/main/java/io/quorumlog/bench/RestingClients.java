@@ -1,6 +1,6 @@
 package io.quorumlog.bench;
 
-import io.quorumlog.bench.load.Crowd;
+import io.quorumlog.bench.load.ReaderPool;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ final class RestingClients {
     /** Returns the figures as text. */
     static String run(final Contender.Target target, final long measureNs) throws IOException, InterruptedException {
         final long kibBefore = residentKib(target.process());
-        final Crowd crowd = new Crowd(target.address(), CONNECTIONS, "PING");
+        final ReaderPool crowd = new ReaderPool(target.address(), CONNECTIONS, "PING");
         try (crowd) {
             TimeUnit.NANOSECONDS.sleep(measureNs / 2); // A JVM still compiles what has accepted them.
             final long busyBeforeNs = busyNs(target.process());

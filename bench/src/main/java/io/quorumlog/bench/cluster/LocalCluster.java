@@ -54,7 +54,7 @@ public final class LocalCluster implements AutoCloseable {
         return launch(root(), size, settings);
     }
 
-    /** The same with the program of another clone. */
+    /** The same with the daemon of another checkout. */
     public static LocalCluster launch(final Path clone, final int size, final String... settings) {
         try {
             final LocalCluster cluster = new LocalCluster(clone, size, List.of(settings));
@@ -90,12 +90,12 @@ public final class LocalCluster implements AutoCloseable {
                 .toAbsolutePath();
     }
 
-    /** Makes an empty directory there. */
+    /** Creates an empty directory for a benchmark. */
     public static Path newDirectory(final String prefix) throws IOException {
         return Files.createTempDirectory(Files.createDirectories(directory()), prefix);
     }
 
-    /** The clone that this program is of. */
+    /** The root of the checkout. */
     public static Path root() {
         return Path.of(System.getProperty("quorumlog.root", ""));
     }
@@ -154,7 +154,7 @@ public final class LocalCluster implements AutoCloseable {
 
     // Processes.
 
-    /** Starts a member on what its directory holds; does not wait. */
+    /** Starts a member with its existing data; does not wait. */
     public void start(final int id) throws IOException {
         final List<String> command = new ArrayList<>(List.of(
                 clone.resolve("scripts/node").toAbsolutePath().toString(),

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks a node for something, outside of what is measured: over a new connection each time, or over one that is kept.
+ * Sends requests to a node and waits for the replies, over a new connection each time or over one that stays open.
  */
 public final class NodeQuery implements AutoCloseable {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -73,7 +73,7 @@ public final class NodeQuery implements AutoCloseable {
         connection.close();
     }
 
-    /** What STATUS says, by key; empty if the node does not answer. */
+    /** The fields of STATUS; empty if the node does not answer. */
     public static Map<String, String> status(final InetSocketAddress address) {
         try (NodeQuery query = new NodeQuery(address, Access.ANONYMOUS, PROBE_TIMEOUT_NS)) {
             query.send("STATUS");
@@ -93,9 +93,9 @@ public final class NodeQuery implements AutoCloseable {
     }
 
     /**
-     * The same in a guarded cluster.
+     * The same with authentication or TLS.
      *
-     * @throws IOException if none is found, and a member refuses to say more to us
+     * @throws IOException if none is found, and a member denies access
      */
     public static InetSocketAddress findLeader(final List<InetSocketAddress> members, final Access access)
             throws IOException {

@@ -37,7 +37,7 @@ public final class ProcessGuard implements AutoCloseable {
         }
     }
 
-    /** Says which processes there are now. */
+    /** Replaces the set of guarded processes. */
     public void watch(final Collection<ProcessHandle> processes) {
         final String line = processes.stream()
                         .filter(ProcessHandle::isAlive)

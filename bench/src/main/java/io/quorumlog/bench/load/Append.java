@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 /**
- * What a load sends for one entry.
+ * The request that a load sends for one entry.
  *
  * @param replyLines lines that the server answers with
  * @param isOnce whether each connection registers a writer and sends APPENDONCE; then the request is only a payload

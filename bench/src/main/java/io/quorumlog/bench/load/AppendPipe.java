@@ -103,7 +103,7 @@ public final class AppendPipe implements AutoCloseable {
         return new Histogram(LONGEST_NS, 3);
     }
 
-    /** Has a selector tell when there is something to read. From now on, nothing blocks. */
+    /** Registers with a selector, and switches to nonblocking mode. */
     SelectionKey register(final Selector selector) throws IOException {
         if (tls == null) {
             channel.configureBlocking(false);
@@ -114,7 +114,7 @@ public final class AppendPipe implements AutoCloseable {
         return channel.register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** How a selector sees the connection. */
+    /** The connection's key in a selector. */
     SelectionKey keyFor(final Selector selector) {
         return channel.keyFor(selector);
     }
@@ -140,7 +140,7 @@ public final class AppendPipe implements AutoCloseable {
         owedBytes += (long) count * requestBytes;
     }
 
-    /** Writes; returns whether all is written, which in blocking mode it is. */
+    /** Returns whether all pending bytes were written, which is always true in blocking mode. */
     public boolean flush() throws IOException {
         while (owedBytes > 0) {
             requests.limit((int) Math.min(requests.capacity(), phase + owedBytes))
@@ -174,12 +174,12 @@ public final class AppendPipe implements AutoCloseable {
     // For the receiver.
 
     /**
-     * Reads what has come. A plain socket is read once; a selector tells of the rest. It does not see what TLS has
+     * Reads the available replies. A plain socket is read once, and a selector reports the rest. It does not see what TLS has
      * decrypted.
      *
      * @param latencies gets the latency of each acknowledged append
      * @return number of acknowledged appends
-     * @throws RefusedException if a reply is an error; the pipe is of no use then
+     * @throws RefusedException if a reply is an error; the connection must then be closed
      */
     public int receive(final Histogram latencies) throws IOException {
         int acknowledged = receiveOnce(latencies);

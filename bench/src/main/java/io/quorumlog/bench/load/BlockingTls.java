@@ -9,7 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
-/** TLS on a socket that does not block, as if it did: for one thread that reads and one that writes. */
+/** Blocking reads and writes over TLS on a nonblocking socket, for one reader thread and one writer thread. */
 final class BlockingTls implements ByteChannel {
     private final TlsStream tls; // guarded by itself
     private final Selector readable = Selector.open();
@@ -62,7 +62,7 @@ final class BlockingTls implements ByteChannel {
         return readable.isOpen();
     }
 
-    /** Ends the waits. The socket stays. */
+    /** Wakes the waiting threads. The socket stays open. */
     @Override
     public void close() throws IOException {
         readable.close();

@@ -33,7 +33,7 @@ public final class ClosedLoop implements AutoCloseable {
         this(leader, Access.ANONYMOUS, connections, inFlight, Append.of(payloadBytes));
     }
 
-    /** The same for a guarded cluster, or for another server. */
+    /** The same with authentication or TLS, or for another server. */
     public ClosedLoop(
             final InetSocketAddress leader,
             final Access access,

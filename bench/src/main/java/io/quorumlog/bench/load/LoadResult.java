@@ -16,12 +16,12 @@ public record LoadResult(Histogram latencies, long durationNs, long unanswered) 
     private static final String[] NAMES = {"p50", "p90", "p99", "p99.9", "p99.99", "max"};
     private static final double NS_PER_MS = 1e6;
 
-    /** Acknowledged appends a second. */
+    /** Acknowledged appends per second. */
     public double appendsPerSecond() {
         return latencies.getTotalCount() * (double) TimeUnit.SECONDS.toNanos(1) / durationNs;
     }
 
-    /** For a person: two lines. */
+    /** A two-line summary. */
     public String text() {
         return String.format(
                 Locale.ROOT,
@@ -31,7 +31,7 @@ public record LoadResult(Histogram latencies, long durationNs, long unanswered) 
                 latencyText());
     }
 
-    /** The percentiles in ms, each with its name and a blank before it. */
+    /** The percentiles in ms, each after a space and its name. */
     public String latencyText() {
         final StringBuilder text = new StringBuilder();
         for (int i = 0; i < NAMES.length; i++) {

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * A load that sends appends at fixed times, whatever becomes of the earlier ones. Appends that are due within 0.1 ms
+ * A load that sends appends at fixed times, without waiting for earlier replies. Appends that are due within 0.1 ms
  * are sent together. Latency counts from the time at which an append was due. So a stall counts for every append that
  * it delays. With a client that waits for each reply, it would count only once.
  *
@@ -26,8 +26,8 @@ public final class OpenLoop implements AutoCloseable {
     private static final long LAST_REPLIES_NS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * Time between two turns of sending. Appends that are due within it are sent together; their delay counts as
-     * latency. To send each of 350,000 appends a second by itself would keep a processor busy, and the nodes would have
+     * Interval between two sends. Appends that are due within it are sent together; their delay counts as
+     * latency. To send each of 350,000 appends per second separately would keep a processor busy, and the nodes would have
      * to wait for that.
      */
     private static final long BETWEEN_TURNS_NS = 100_000;
@@ -52,7 +52,7 @@ public final class OpenLoop implements AutoCloseable {
         this(servers, Access.ANONYMOUS, connections, payloadBytes);
     }
 
-    /** The same for a guarded cluster. */
+    /** The same with authentication or TLS. */
     public OpenLoop(
             final List<InetSocketAddress> servers, final Access access, final int connections, final int payloadBytes) {
         this(servers, true, access, connections, Append.of(payloadBytes));
@@ -79,10 +79,10 @@ public final class OpenLoop implements AutoCloseable {
     /**
      * Sends for the given times, and waits for the last replies. Counts appends that were due after the warm-up.
      *
-     * @param rate appends a second
+     * @param rate appends per second
      */
     public LoadResult run(final double rate, final long warmUpNs, final long measureNs) throws IOException {
-        SharpTimers.use();
+        TimerSlack.minimize();
         connect();
         final double intervalNs = TimeUnit.SECONDS.toNanos(1) / rate;
         final long startNs = System.nanoTime();
@@ -116,7 +116,7 @@ public final class OpenLoop implements AutoCloseable {
         return new LoadResult(latencies, measuredNs, unanswered);
     }
 
-    /** Ends a run before its time. Any thread. */
+    /** Ends a run early. Thread-safe. */
     public void stop() {
         isStopped = true;
     }

@@ -1,6 +1,6 @@
 package io.quorumlog.bench.stream;
 
-import io.quorumlog.bench.load.Crowd;
+import io.quorumlog.bench.load.ReaderPool;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -35,8 +35,8 @@ final class GroupCrowd implements AutoCloseable {
     /** Returns the same turn, with the consumers blocked from before its start until after its end. */
     GroupsMain.Turn beside(final GroupsMain.Turn turn) {
         return (turnNs, isCounted) -> {
-            final Crowd crowd =
-                    new Crowd(leader, CONSUMERS, i -> "PING\r\n" + GroupClient.readCommand(stream(i), "consumer", 0));
+            final ReaderPool crowd = new ReaderPool(
+                    leader, CONSUMERS, i -> "PING\r\n" + GroupClient.readCommand(stream(i), "consumer", 0));
             try (crowd) {
                 awaitBlocked(CONSUMERS);
                 turn.take(turnNs, isCounted);

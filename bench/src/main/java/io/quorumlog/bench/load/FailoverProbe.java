@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client that wants one append acknowledged as soon as any member can. It is connected to all members, asks all, and
- * asks those again that refused. So it measures the cluster's delay, and adds only the pause of {@value #PAUSE_NS} ns
+ * Measures failover: it sends an append to every member, and retries at those that refuse, until one acknowledges
+ * it. So it measures the cluster's delay, and adds only the pause of {@value #PAUSE_NS} ns
  * before a member is asked again, and its own sleeps of {@value #SLEEP_NS} ns.
  */
-public final class Asker implements AutoCloseable {
+public final class FailoverProbe implements AutoCloseable {
     private static final long PAUSE_NS = 250_000;
     private static final long SLEEP_NS = 50_000;
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
@@ -26,7 +26,7 @@ public final class Asker implements AutoCloseable {
     private final List<Asked> members = new ArrayList<>();
 
     /** Connects to each member. */
-    public Asker(final List<InetSocketAddress> addresses) throws IOException {
+    public FailoverProbe(final List<InetSocketAddress> addresses) throws IOException {
         for (final InetSocketAddress address : addresses) {
             members.add(new Asked(address));
         }

@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
 import org.agrona.CloseHelper;
 
 /** Many connections that each send one command. One thread reads whatever comes for them, and only counts it. */
-public final class Crowd implements AutoCloseable {
+public final class ReaderPool implements AutoCloseable {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -31,12 +31,12 @@ public final class Crowd implements AutoCloseable {
     private volatile Exception failure;
 
     /** Returns when each connection has its first reply. */
-    public Crowd(final InetSocketAddress server, final int size, final String command) throws IOException {
+    public ReaderPool(final InetSocketAddress server, final int size, final String command) throws IOException {
         this(server, size, unused -> command);
     }
 
     /** The same with a command for each connection's number. */
-    public Crowd(final InetSocketAddress server, final int size, final IntFunction<String> commands)
+    public ReaderPool(final InetSocketAddress server, final int size, final IntFunction<String> commands)
             throws IOException {
         try {
             for (int i = 0; i < size; i++) {
@@ -55,7 +55,7 @@ public final class Crowd implements AutoCloseable {
         }
     }
 
-    /** Waits until each connection has got at least so many bytes. */
+    /** Waits until each connection has received at least this many bytes. */
     public void awaitBytes(final long least) throws IOException {
         final long deadlineNs = System.nanoTime() + PATIENCE_NS;
         for (final Reader reader : readers) {

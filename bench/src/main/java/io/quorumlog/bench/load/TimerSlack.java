@@ -5,15 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Makes short parks of a thread exact. Linux lets a thread sleep up to 50 &mu;s longer than it asks for, so that
+ * Reduces a thread's timer slack, which makes short sleeps exact. Linux lets a thread sleep up to 50 &mu;s longer than it asks for, so that
  * wake-ups may fall together. That is too much for a thread that paces a load or polls for a reply. To spin instead
  * would take a core from the nodes.
  */
-public final class SharpTimers {
-    private SharpTimers() {}
+public final class TimerSlack {
+    private TimerSlack() {}
 
-    /** Makes the calling thread wake as soon as the kernel can. Does nothing on other systems than Linux. */
-    public static void use() {
+    /** Makes the calling thread wake as soon as the kernel can. Does nothing except on Linux. */
+    public static void minimize() {
         try {
             final Path thread = Files.readSymbolicLink(Path.of("/proc/thread-self"));
             Files.writeString(Path.of("/proc").resolve(thread.getFileName()).resolve("timerslack_ns"), "1");
