@@ -66,7 +66,7 @@ final class MappedWritePath implements WritePath {
     }
 
     @Override
-    public void begin(final Path newFile, final MappedPages newPages) {
+    public void begin(final Path newFile, final MappedPages newPages) throws IOException {
         CloseHelper.close(gate);
         gate = new FreezeGate(newFile);
         file = newFile;

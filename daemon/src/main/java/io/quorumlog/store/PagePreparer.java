@@ -28,7 +28,6 @@ final class PagePreparer implements AutoCloseable {
 
     private final ZeroingPolicy zeroing;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(FOLIO_BYTES);
-    private Path path;
     private FileChannel channel;
     private AdvisedFile file;
     private MappedPages pages;
@@ -39,10 +38,10 @@ final class PagePreparer implements AutoCloseable {
         this.zeroing = zeroing;
     }
 
-    /** Switches to another file. */
-    void begin(final Path newPath, final MappedPages mapped, final FreezeGate fileGate) {
+    /** Switches to another file. It is opened now, because its path may later lead to a file that has replaced it. */
+    void begin(final Path path, final MappedPages mapped, final FreezeGate fileGate) throws IOException {
         close();
-        path = newPath;
+        channel = FileChannel.open(path, StandardOpenOption.WRITE);
         file = new AdvisedFile(path);
         pages = mapped;
         gate = fileGate;
@@ -81,9 +80,6 @@ final class PagePreparer implements AutoCloseable {
     /** Overwrites the zeros up to {@link #end} with zeros, because only a write can choose the size of a folio. */
     private void allocateFolios(final long from) {
         try {
-            if (channel == null) {
-                channel = FileChannel.open(path, StandardOpenOption.WRITE);
-            }
             if (channel.size() < end) {
                 return; // Another process has truncated the file. Extending it would hide that from the next append.
             }
@@ -99,6 +95,5 @@ final class PagePreparer implements AutoCloseable {
     @Override
     public void close() {
         CloseHelper.quietCloseAll(file, channel);
-        channel = null;
     }
 }

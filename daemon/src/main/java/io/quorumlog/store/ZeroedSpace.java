@@ -22,7 +22,6 @@ final class ZeroedSpace implements AutoCloseable {
     private final ByteBuffer zeros =
             ByteBuffer.allocateDirect(PORTION_BYTES + FileSpace.PAGE_BYTES).alignedSlice(FileSpace.PAGE_BYTES);
     private boolean isOff;
-    private Path path;
     private FileChannel channel;
     private long end;
 
@@ -30,11 +29,14 @@ final class ZeroedSpace implements AutoCloseable {
         this.zeroing = zeroing;
     }
 
-    /** Switches to another file. */
+    /** Switches to another file. It is opened now, because its path may later lead to a file that has replaced it. */
     void begin(final Path file) {
         CloseHelper.quietClose(channel);
-        channel = null;
-        path = file;
+        try {
+            channel = isOff ? null : FileChannel.open(file, StandardOpenOption.WRITE, directOption());
+        } catch (final IOException | UnsupportedOperationException e) {
+            isOff = true; // The file system lacks direct I/O.
+        }
         end = 0;
         zeroing.onNewFile();
     }
@@ -62,20 +64,13 @@ final class ZeroedSpace implements AutoCloseable {
         }
         zeroing.beforeWrite();
         try {
-            write(from);
+            writeZeros(channel, from, PORTION_BYTES);
             end = to;
         } catch (final IOException | UnsupportedOperationException e) {
-            // The file system lacks direct I/O, or the disk has failed. The next append will detect a failed disk.
+            // The next append will detect a failed disk.
             isOff = true;
         }
         zeroing.afterWrite(written);
-    }
-
-    private void write(final long from) throws IOException {
-        if (channel == null) {
-            channel = FileChannel.open(path, StandardOpenOption.WRITE, directOption());
-        }
-        writeZeros(channel, from, PORTION_BYTES);
     }
 
     /** Like {@link FileSpace#writeZeros}, but aligned for direct I/O, and allocation-free. */

@@ -15,12 +15,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class FileAppenderTest {
     @TempDir
@@ -98,6 +101,24 @@ final class FileAppenderTest {
         final StorageException failure = assertThrows(StorageException.class, fixture.stream::write);
         assertTrue(failure.getMessage().endsWith("another process has truncated it"), failure::getMessage);
         assertThrows(StorageException.class, fixture::close);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void zerosDoNotReachAFileThatHasReplacedTheLogs(final WriteMode mode) throws IOException {
+        final byte[] restored = new byte[4 * StoreLayout.MIB];
+        Arrays.fill(restored, (byte) 1);
+        try (StoreFixture fixture = new StoreFixture(directory).open(mode)) {
+            fixture.append(1, PagePreparer.FOLIO_BYTES);
+            final long bytes = fixture.stream.write();
+            final Path original = Files.move(fixture.file(1), directory.resolve("original"));
+            Files.write(fixture.file(1), restored);
+
+            fixture.stream.prepare(bytes, true);
+
+            assertArrayEquals(restored, Files.readAllBytes(fixture.file(1)));
+            Files.move(original, fixture.file(1), StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 
     @Test
