@@ -35,25 +35,28 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a node that outlives this process, Ctrl-C and a closed terminal. A shell replaces itself with the node,
-     * because Java can neither make a child ignore signals nor give it arbitrary bytes. Both texts are shell syntax, with
-     * one byte per character.
+     * Starts a node that is no child of this process, and that survives Ctrl-C and a closed terminal. A shell starts it,
+     * because Java can neither make a child ignore signals nor give it arbitrary bytes. A background job ignores Ctrl-C,
+     * and every step is an exec, so $! is the node. The texts are shell syntax, with one byte per character.
      *
      * @param setup commands that set the environment
-     * @param command the node's command, which appends its output to {@code output}
+     * @param output the file to which the node's output is appended
      */
-    public static NodeProcess startDetached(final Path output, final String setup, final String command)
-            throws IOException {
-        final NodeProcess node = new NodeProcess(
-                new ProcessBuilder("sh")
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start(),
-                output);
-        try (OutputStream script = node.process.getOutputStream()) {
-            script.write(("trap '' INT QUIT\n" + setup + "exec nohup " + command + " </dev/null\n")
+    public static OsProcess startDetached(final String setup, final String command, final String output)
+            throws IOException, InterruptedException {
+        final Process shell = new ProcessBuilder("sh")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (OutputStream script = shell.getOutputStream()) {
+            script.write((setup + "(exec nohup " + command + ") </dev/null >>" + output + " 2>&1 &\necho $!\n")
                     .getBytes(StandardCharsets.ISO_8859_1));
         }
-        return node;
+        final String pid = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1).strip();
+        final int status = shell.waitFor();
+        if (!pid.matches("[0-9]+")) {
+            throw new IOException("sh exited with status " + status);
+        }
+        return new OsProcess(Long.parseLong(pid));
     }
 
     public ProcessHandle handle() {

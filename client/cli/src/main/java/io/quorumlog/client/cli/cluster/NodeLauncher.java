@@ -30,7 +30,7 @@ final class NodeLauncher {
     }
 
     /** @param restoreSettings whether the node's last settings apply where the environment has none */
-    OsProcess launch(int id, boolean restoreSettings) throws IOException {
+    OsProcess launch(int id, boolean restoreSettings) throws IOException, InterruptedException {
         if (!Files.isDirectory(data.node(id))) {
             Files.createDirectories(
                     data.node(id), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwx---")));
@@ -46,10 +46,14 @@ final class NodeLauncher {
         }
         saved.write(id, settings);
 
-        long pid = NodeProcess.startDetached(data.log(id), exports(variables(id, settings)), command(id))
-                .pid();
-        Files.writeString(data.pidFile(id), pid + "\n");
-        return new OsProcess(pid);
+        OsProcess node;
+        try {
+            node = NodeProcess.startDetached(exports(variables(id, settings)), command(id), quote(data.log(id)));
+        } catch (IOException e) {
+            throw CommandException.failure("could not start node " + id + ": " + e.getMessage());
+        }
+        Files.writeString(data.pidFile(id), node.pid() + "\n");
+        return node;
     }
 
     private Map<String, String> variables(int id, Map<String, String> settings) {
@@ -72,7 +76,7 @@ final class NodeLauncher {
 
     private String command(int id) {
         return "sh " + quote(installation.nodeScript()) + " --node-id " + id + " " + topology.clusterFlags(id)
-                + " --data-dir " + quote(data.node(id)) + " >>" + quote(data.log(id)) + " 2>&1";
+                + " --data-dir " + quote(data.node(id));
     }
 
     private static String quote(Path path) {
