@@ -13,9 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures failover: it sends an append to every member, and retries at those that refuse, until one acknowledges
- * it. So it measures the cluster's delay, and adds only the pause of {@value #PAUSE_NS} ns
- * before a member is asked again, and its own sleeps of {@value #SLEEP_NS} ns.
+ * Measures failover by sending an append to every member until one acknowledges it. It adds only a pause of
+ * {@value #PAUSE_NS} ns before each retry, and its own sleeps of {@value #SLEEP_NS} ns.
  */
 public final class FailoverProbe implements AutoCloseable {
     private static final long PAUSE_NS = 250_000;

@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +44,7 @@ final class SizingMain implements Callable<Integer> {
     private static final String VALUE = "v".repeat(100);
     private static final int PIPELINE = 4000;
     private static final int LINES_PER_MESSAGE = 8;
+    private static final int READ_TIMEOUT_MINUTES = 5;
     private static final int SAMPLES = 2000;
     private static final int FILLER_BYTES = 16 * 1024;
     private static final int MIB = 1024 * 1024;
@@ -132,6 +134,9 @@ final class SizingMain implements Callable<Integer> {
         final Append range =
                 new Append(Requests.of("XRANGE", name(0), "-", "+"), 1 + LINES_PER_MESSAGE * messages, false);
         try (AppendPipe pipe = new AppendPipe(node.address(1), Access.ANONYMOUS, range, PIPELINE)) {
+            // With too few lines, the read would block forever.
+            CompletableFuture.delayedExecutor(READ_TIMEOUT_MINUTES, TimeUnit.MINUTES)
+                    .execute(() -> CloseHelper.quietClose(pipe));
             final Histogram unused = AppendPipe.newHistogram();
             pipe.add(1, System.nanoTime());
             pipe.flush();
