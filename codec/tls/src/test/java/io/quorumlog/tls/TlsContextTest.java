@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ final class TlsContextTest {
     /** The signer's clock may be ahead of the node's. */
     @Test
     @Timeout(60)
+    @Tag("slow")
     void certificateThatIsNotValidYetIsTakenWhenItIs() throws Exception {
         final TestCertificates.Pair early = certificates.local("early");
         final TlsContext context = TlsContext.open(new TlsFiles(early.cert(), early.key(), certificates.ca()));

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +202,7 @@ final class TlsStreamTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Timeout(60)
+    @Tag("slow")
     void expiredCertificateCanNotResumeItsSession(final boolean needsCertificate) throws Exception {
         connect(node, user, "localhost"); // loads the classes before the time runs
         certificates.user("brief");
