@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,23 @@ final class BlankMemberIT {
         final long after = cluster.append("after");
         assertTrue(after > before);
         assertEquals(List.of("before", "after"), payloads());
+    }
+
+    /** A kill can come after the end of the blank state is stored, and before it is logged. */
+    @Test
+    void aMemberCountsAfterARestartThoughItNeverLoggedThatItCaughtUp() throws IOException {
+        final int follower = cluster.follower(cluster.startAll());
+        assertEquals(0, cluster.terminate(follower));
+        final String output = cluster.node(follower).output();
+        Files.writeString(
+                cluster.directory().resolve("node-" + follower + ".log"),
+                output.substring(0, output.lastIndexOf('\n', output.indexOf(IS_BLANK_NO_MORE)) + 1));
+
+        cluster.start(follower);
+        cluster.awaitAllCount();
+
+        assertEquals(1, count(follower, IS_BLANK));
+        assertEquals(0, count(follower, IS_BLANK_NO_MORE));
     }
 
     @Test

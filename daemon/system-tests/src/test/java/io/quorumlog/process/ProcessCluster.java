@@ -12,12 +12,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -47,8 +50,10 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     private final Map<Integer, TestDisk> disks = new TreeMap<>();
     private final Map<Integer, TestClock> clocks = new TreeMap<>();
     private final Map<Integer, Version> versions = new TreeMap<>();
-    /** For each process that was started without a data directory, where its output begins. */
-    private final Map<NodeProcess, Integer> startedEmptyAt = new HashMap<>();
+    /** For each process, where its own lines begin in the output that it shares with earlier ones. */
+    private final Map<NodeProcess, Integer> outputStarts = new HashMap<>();
+
+    private final Set<NodeProcess> startedEmpty = new HashSet<>();
 
     private boolean hasProductionFlags;
     private Path directory;
@@ -122,7 +127,8 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         clocks.values().forEach(TestClock::close);
         clocks.clear();
         versions.clear();
-        startedEmptyAt.clear();
+        outputStarts.clear();
+        startedEmpty.clear();
         nodeSettings.clear();
     }
 
@@ -143,18 +149,40 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     public int awaitAllCount() {
         for (int id = 1; id <= size; id++) {
             final int each = id;
-            untilTrue(
-                    "node " + id + " to be brought up to date",
-                    () -> !status(each).isEmpty() && !isBlank(nodes.get(each)));
+            try {
+                untilTrue(
+                        "node " + id + " to be brought up to date",
+                        () -> !status(each).isEmpty() && !isBlank(each));
+            } catch (final ConditionTimeoutException timeout) {
+                throw new AssertionError(timeout.getMessage() + "\n" + describe(id), timeout);
+            }
         }
         return awaitLeader();
     }
 
-    /** A node may answer before its log says that it is blank, because another thread writes the log. */
-    private boolean isBlank(final NodeProcess node) {
+    /**
+     * Neither source suffices alone. The log lags behind the node's state, and lacks the lines that a killed process had
+     * not written yet. The metric is missing in version 0.1, and tests expect the log to be complete after this.
+     */
+    private boolean isBlank(final int id) {
+        final NodeProcess node = node(id);
+        final int start = outputStarts.getOrDefault(node, 0);
         final String output = node.output();
-        final int blankAt = Math.max(output.lastIndexOf("blank=yes"), startedEmptyAt.getOrDefault(node, -1));
-        return blankAt > output.lastIndexOf("blank=no");
+        final int blankAt = Math.max(output.lastIndexOf("blank=yes"), startedEmpty.contains(node) ? start : -1);
+        if (blankAt >= start && blankAt > output.lastIndexOf("blank=no")) {
+            return true;
+        }
+        try (RespClient client = client(id).timeoutMs(STATUS_TIMEOUT_MS)) {
+            return client.call("METRICS") instanceof String metrics
+                    ? metrics.contains("\nquorumlog_blank 1")
+                    : blankAt > output.lastIndexOf("blank=no");
+        }
+    }
+
+    private String describe(final int id) {
+        final NodeProcess node = node(id);
+        return "node " + id + (node.isAlive() ? " has the status " + status(id) : " exited with " + node.awaitExit())
+                + ", and printed:\n" + node.outputTail(TAIL_LINES);
     }
 
     /** Starts a node on what its directory holds; does not wait. */
@@ -196,10 +224,11 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
             builder.environment().putAll(clocks.get(id).environment());
         }
         final boolean isEmpty = Files.notExists(dataDir(id));
-        final int printed = isEmpty && before != null ? before.output().length() : 0;
+        final int printed = before != null ? before.output().length() : 0;
         final NodeProcess node = NodeProcess.start(output(id), builder);
+        outputStarts.put(node, printed);
         if (isEmpty) {
-            startedEmptyAt.put(node, printed);
+            startedEmpty.add(node);
         }
         nodes.put(id, node);
         return node;
