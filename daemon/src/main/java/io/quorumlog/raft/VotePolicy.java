@@ -140,7 +140,9 @@ final class VotePolicy {
     }
 
     void withholdVote(final int candidate, final long term, final String reason) {
-        effects.onVoteWithheld(candidate, term, reason);
+        if (blankState.isBlank()) { // An unanswered inquiry can outlast the blank state.
+            effects.onVoteWithheld(candidate, term, reason);
+        }
     }
 
     // Votes.

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose disk was empty at their start (row 30): they may be new, or have lost what they promised. */
 class BlankMembersTest {
@@ -267,6 +269,27 @@ class BlankMembersTest {
             assertEquals(
                     "1 withholds its vote from 2 term=5 reason=\"not every other member has answered within the term\"",
                     fixture.takeEvents().get(0));
+        }
+
+        /** The report would be logged as {@code blank=yes}, and no later line would correct it. */
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void inquiryThatOutlastsTheBlankStateReportsNoRefusal(final boolean isRefusedLate) {
+            final CoreFixture fixture = CoreFixture.down(5).wipe(1).start(1);
+            fixture.receive(1, voteRequest(2, 5, 7, 4));
+            fixture.flush(1);
+            fixture.receive(1, appendRecords(2, 5, 0, 0, 1, 1, true, clientEntry(1, 5)));
+            fixture.flush(1);
+            assertFalse(fixture.core(1).isBlank());
+            fixture.takeEvents();
+
+            fixture.receive(1, isRefusedLate ? inquiryReply(3, 5, 2, false) : appendEntries(3, 6, 1, 5, 1));
+
+            assertEquals(
+                    List.of(),
+                    fixture.takeEvents().stream()
+                            .filter(event -> event.contains("withholds"))
+                            .toList());
         }
 
         /** The mistake: a second vote in the term, given before the first one's inquiry is answered. */
