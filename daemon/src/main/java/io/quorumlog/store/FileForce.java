@@ -71,6 +71,15 @@ public final class FileForce implements Force, AutoCloseable {
         forcedEnd = end;
     }
 
+    /** Flushes a file without keeping it open. The file may be read-only, as restored files sometimes are. */
+    public static void forceOnce(final Path file) {
+        try (FileChannel opened = FileChannel.open(file, StandardOpenOption.READ)) {
+            opened.force(false);
+        } catch (final IOException e) {
+            throw new StorageException(file + ": flush failed: " + IoErrors.of(e), e);
+        }
+    }
+
     @Override
     public void forceDirectory() {
         forceDirectory(directory);

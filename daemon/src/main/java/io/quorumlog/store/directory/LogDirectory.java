@@ -362,7 +362,7 @@ public final class LogDirectory implements AutoCloseable {
      *
      * @param oldestFile the log's first file; ignored if nothing is kept
      * @param endPosition the position after the last record to keep, or {@link RecordStream#NONE} to keep nothing
-     * @param flushedBefore position before which everything is known to be on disk
+     * @param flushedBefore position before which the log's writer had flushed everything
      */
     public ChronicleRecordStream openAt(
             final int oldestFile,
@@ -378,7 +378,8 @@ public final class LogDirectory implements AutoCloseable {
         final long end = isNew ? 0 : StoreFormat.align(RecordStream.offset(kept));
         if (!isNew) {
             prepareForAppending(path(current), end);
-            forceFrom(RecordStream.file(flushedBefore), numbers);
+            // What a copy says about flushes describes the original files, and copy tools do not flush.
+            forceFrom(origin == Origin.ORIGINAL ? RecordStream.file(flushedBefore) : FileCycle.FIRST, numbers);
             numbers = removeBefore(oldestFile, numbers); // The records just flushed allow this deletion.
         } else {
             delete(directory.resolve(FlushMarker.NAME)); // the marker of a log that no longer exists
@@ -460,16 +461,11 @@ public final class LogDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Flushes the files that recovery has read. Their records may have been only in the page cache, and count as
-     * flushed from now on.
-     */
+    /** Flushes files whose records may have been only in the page cache, and count as flushed from now on. */
     private void forceFrom(final int firstFile, final int[] numbers) {
-        try (FileForce force = new FileForce(directory)) {
-            for (final int number : numbers) {
-                if (number >= firstFile) {
-                    force.forceFile(number);
-                }
+        for (final int number : numbers) {
+            if (number >= firstFile) {
+                FileForce.forceOnce(path(number));
             }
         }
     }
