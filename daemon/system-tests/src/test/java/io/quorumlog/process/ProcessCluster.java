@@ -150,9 +150,7 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         for (int id = 1; id <= size; id++) {
             final int each = id;
             try {
-                untilTrue(
-                        "node " + id + " to be brought up to date",
-                        () -> !status(each).isEmpty() && !isBlank(each));
+                untilTrue("node " + id + " to be brought up to date", () -> counts(each));
             } catch (final ConditionTimeoutException timeout) {
                 throw new AssertionError(timeout.getMessage() + "\n" + describe(id), timeout);
             }
@@ -161,21 +159,28 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     }
 
     /**
-     * Neither source suffices alone. The log lags behind the node's state, and lacks the lines that a killed process had
-     * not written yet. The metric is missing in version 0.1, and tests expect the log to be complete after this.
+     * Whether a node answers and is not blank. Its log alone does not tell: it lags, and lacks the lines that a killed
+     * process had not written yet. The metric alone does not do either: version 0.1 has none, and tests go on to read
+     * the log.
      */
-    private boolean isBlank(final int id) {
+    public boolean counts(final int id) {
         final NodeProcess node = node(id);
+        if (status(id).isEmpty()) {
+            return false;
+        }
         final int start = outputStarts.getOrDefault(node, 0);
         final String output = node.output();
-        final int blankAt = Math.max(output.lastIndexOf("blank=yes"), startedEmpty.contains(node) ? start : -1);
-        if (blankAt >= start && blankAt > output.lastIndexOf("blank=no")) {
-            return true;
+        final int blankAt = Math.max(output.lastIndexOf("blank=yes reason"), startedEmpty.contains(node) ? start : -1);
+        final boolean isBlankInLog = blankAt > output.lastIndexOf("blank=no");
+        if (isBlankInLog && blankAt >= start) {
+            return false;
         }
         try (RespClient client = client(id).timeoutMs(STATUS_TIMEOUT_MS)) {
             return client.call("METRICS") instanceof String metrics
-                    ? metrics.contains("\nquorumlog_blank 1")
-                    : blankAt > output.lastIndexOf("blank=no");
+                    ? metrics.contains("\nquorumlog_blank 0")
+                    : !isBlankInLog;
+        } catch (final UncheckedIOException noAnswer) {
+            return false;
         }
     }
 

@@ -23,11 +23,8 @@ final class Members {
     private final Set<Integer> struck = new HashSet<>();
     private final Set<Integer> mayBeDown = new HashSet<>();
     private final Map<Integer, Long> startedNs = new HashMap<>();
-    /**
-     * How much a member had said when it lost its disk, or was copied to forget later what came then; removed when it
-     * says that it has been brought up to date.
-     */
-    private final Map<Integer, Integer> forgotAt = new HashMap<>();
+    /** Members that have lost their disk or are to be restored from a copy, until they are up to date again. */
+    private final Set<Integer> forgetful = new HashSet<>();
 
     private long lookedNs = System.nanoTime();
 
@@ -50,8 +47,7 @@ final class Members {
             }
         }
         startedNs.keySet().removeIf(this::hasComeUp);
-        forgotAt.entrySet()
-                .removeIf(one -> cluster.node(one.getKey()).output().lastIndexOf("blank=no") >= one.getValue());
+        forgetful.removeIf(id -> !struck.contains(id) && cluster.counts(id));
     }
 
     private boolean hasComeUp(final int id) {
@@ -77,7 +73,7 @@ final class Members {
 
     /** Whether all have their disks, or what was on them, and will keep it. */
     boolean areAllWhole() {
-        return forgotAt.isEmpty();
+        return forgetful.isEmpty();
     }
 
     /** The one that leads, as it says itself, if nothing is done to it; 0 if there is none. */
@@ -145,6 +141,6 @@ final class Members {
 
     /** From now on a struck member does not count as one that remembers, until it was started and brought up to date. */
     void forget(final int id) {
-        forgotAt.put(id, cluster.node(id).output().length());
+        forgetful.add(id);
     }
 }
