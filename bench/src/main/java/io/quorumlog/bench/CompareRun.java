@@ -40,7 +40,7 @@ final class CompareRun {
             }
             for (final Log log : logs) {
                 System.err.println("warming up " + log.name());
-                final long endNs = System.nanoTime() + warmUpNs * log.cluster().warmUpFactor();
+                final long endNs = System.nanoTime() + warmUpNs;
                 while (System.nanoTime() - endNs < 0) {
                     takeTurn(log, measureNs, new CompareTable());
                 }

@@ -19,11 +19,6 @@ interface ComparedCluster extends AutoCloseable {
 
     Client connect(String log);
 
-    /** How many times the usual warm-up each of its logs needs. */
-    default int warmUpFactor() {
-        return 1;
-    }
-
     /** Discards the entries, if the system holds all of them in memory. */
     default void freeMemory() throws IOException {}
 

@@ -31,11 +31,12 @@ final class CompareMain implements Callable<Integer> {
             description = "length of one throughput or latency measurement; default: 2")
     private double seconds;
 
+    /** On two cores, both Kafka and quorumlog need about a minute to reach their steady speed. */
     @Option(
             names = "--warm-up",
             paramLabel = "S",
-            defaultValue = "15",
-            description = "load per system before the rounds; each Kafka topic gets four times as much; default: 15")
+            defaultValue = "60",
+            description = "load per system, and per Kafka topic, before the rounds; default: 60")
     private double warmUp;
 
     @Option(names = "--kills", paramLabel = "N", defaultValue = "3", description = "failovers per system; default: 3")
@@ -98,7 +99,7 @@ final class CompareMain implements Callable<Integer> {
                 Measured on %s: %d cores, JDK %s, --rounds %d --seconds %s --warm-up %s --kills %d.
                 Each system has three nodes on loopback and one client, which appends %d-byte entries to one log.
                   Throughput: %,d appends in flight. Latency: one in flight.
-                  Warm-up: each Kafka topic gets four times as much, because Kafka takes longer to reach full speed.
+                  Warm-up: the same for each system and for each Kafka topic.
                   Memory: the mean resident size of the three nodes after the throughput measurement.
                   Failover: from kill -9 of the leader until the client's next append is acknowledged, on a new cluster.
                   The "failover" settings apply only there, because they could cause false failovers under load.

@@ -164,12 +164,6 @@ final class ComparedKafka implements ComparedCluster {
         return List.of(FLUSHING, NOT_FLUSHING);
     }
 
-    /** On two cores, the brokers still get faster after a minute of load, as their code is compiled. */
-    @Override
-    public int warmUpFactor() {
-        return 4;
-    }
-
     @Override
     public int awaitLeader(final String log) {
         final int[] leader = new int[1];
