@@ -73,12 +73,6 @@ final class CatchUpMain implements Callable<Integer> {
             description = "number of measurements; default: 1")
     private int rounds;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

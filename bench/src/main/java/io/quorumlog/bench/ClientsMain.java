@@ -72,12 +72,6 @@ final class ClientsMain implements Callable<Integer> {
     @Option(names = "--writers", description = "also measure APPENDONCE, with one writer per connection")
     private boolean hasWriters;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

@@ -90,12 +90,6 @@ final class LoadMain implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object")
     private boolean json;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

@@ -58,12 +58,6 @@ final class PairedMain implements Callable<Integer> {
     @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
     private Path clone;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

@@ -40,12 +40,6 @@ final class ReportMain implements Callable<Integer> {
             description = "default: redis-server")
     private String redis;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    boolean help;
-
     @Spec
     private CommandSpec spec;
 

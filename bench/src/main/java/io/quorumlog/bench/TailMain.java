@@ -56,13 +56,6 @@ final class TailMain implements Callable<Integer> {
             description = "the nodes' durability; default: fsync")
     private String durability;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

@@ -49,12 +49,6 @@ final class CompareMain implements Callable<Integer> {
             description = "default: redis-server; none skips Redis")
     private String redis;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    boolean help;
-
     @Spec
     private CommandSpec spec;
 

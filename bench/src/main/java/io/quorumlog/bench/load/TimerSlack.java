@@ -5,9 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reduces a thread's timer slack, which makes short sleeps exact. Linux lets a thread sleep up to 50 &mu;s longer than it asks for, so that
- * wake-ups may fall together. That is too much for a thread that paces a load or polls for a reply. To spin instead
- * would take a core from the nodes.
+ * Makes short sleeps exact. Linux extends them by up to 50 &mu;s to group wake-ups, which is too much for a thread that
+ * paces a load or polls for a reply. Spinning instead would take a core from the nodes.
  */
 public final class TimerSlack {
     private TimerSlack() {}

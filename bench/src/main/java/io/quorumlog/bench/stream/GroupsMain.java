@@ -68,13 +68,6 @@ final class GroupsMain implements Callable<Integer> {
             description = "default: redis-server")
     private String redisProgram;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 

@@ -1,15 +1,18 @@
 package io.quorumlog.bench.stream;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.quorumlog.bench.Program;
 import io.quorumlog.bench.cluster.LocalCluster;
 import io.quorumlog.bench.cluster.NodeQuery;
-import io.quorumlog.bench.load.Append;
-import io.quorumlog.bench.load.AppendPipe;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,8 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
-import org.agrona.CloseHelper;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,8 +44,7 @@ import picocli.CommandLine.Spec;
 final class SizingMain implements Callable<Integer> {
     private static final String VALUE = "v".repeat(100);
     private static final int PIPELINE = 4000;
-    private static final int LINES_PER_MESSAGE = 8;
-    private static final int READ_TIMEOUT_MINUTES = 5;
+    private static final int READ_TIMEOUT_MS = 60_000;
     private static final int SAMPLES = 2000;
     private static final int FILLER_BYTES = 16 * 1024;
     private static final int MIB = 1024 * 1024;
@@ -60,13 +60,6 @@ final class SizingMain implements Callable<Integer> {
 
     @Option(names = "--log-mb", paramLabel = "MIB", defaultValue = "10240", description = "default: 10240; 0 for none")
     private int logMebibytes;
-
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
 
     @Spec
     private CommandSpec spec;
@@ -129,20 +122,22 @@ final class SizingMain implements Callable<Integer> {
         return new NodeQuery(node.address(1), Access.ANONYMOUS, TimeUnit.MINUTES.toNanos(1));
     }
 
-    /** The reply may be too large to hold, so only its lines are counted. */
+    /** The reply may be too large to hold, so only its values are counted. */
     private static void readInOneReply(final LocalCluster node, final int messages) throws IOException {
-        final Append range =
-                new Append(Requests.of("XRANGE", name(0), "-", "+"), 1 + LINES_PER_MESSAGE * messages, false);
-        try (AppendPipe pipe = new AppendPipe(node.address(1), Access.ANONYMOUS, range, PIPELINE)) {
-            // With too few lines, the read would block forever.
-            CompletableFuture.delayedExecutor(READ_TIMEOUT_MINUTES, TimeUnit.MINUTES)
-                    .execute(() -> CloseHelper.quietClose(pipe));
-            final Histogram unused = AppendPipe.newHistogram();
-            pipe.add(1, System.nanoTime());
-            pipe.flush();
-            while (pipe.inFlight() > 0) {
-                pipe.receive(unused);
+        try (Socket socket = new Socket()) {
+            socket.connect(node.address(1));
+            socket.setSoTimeout(READ_TIMEOUT_MS);
+            socket.getOutputStream().write(Requests.of("XRANGE", name(0), "-", "+"));
+            socket.getOutputStream().write(Requests.PING);
+            final BufferedReader lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+            long count = 0;
+            for (String line = lines.readLine(); !"+PONG".equals(line); line = lines.readLine()) {
+                if (line == null || line.startsWith("-")) {
+                    throw new IOException("XRANGE failed: " + (line == null ? "the connection was closed" : line));
+                }
+                count += line.equals(VALUE) ? 1 : 0;
             }
+            checkCount(count, messages);
         }
     }
 

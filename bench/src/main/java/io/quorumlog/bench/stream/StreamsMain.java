@@ -68,13 +68,6 @@ final class StreamsMain implements Callable<Integer> {
     @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
     private @Nullable Path clone;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "print this help")
-    @SuppressWarnings("UnusedVariable") // picocli reads it
-    private boolean help;
-
     @Spec
     private CommandSpec spec;
 
