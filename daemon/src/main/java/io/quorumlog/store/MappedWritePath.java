@@ -35,6 +35,9 @@ final class MappedWritePath implements WritePath {
      */
     private static final int RELEASE_BYTES = 16 * 1024;
 
+    /** Larger batches are written in portions of about this size, because mapped pages count as resident memory. */
+    private static final int MAPPED_BYTES = StoreLayout.MIB;
+
     /** A page fault also maps neighboring pages, so each release goes back this far over earlier ones. */
     private static final int FAULT_AROUND_BYTES = 2 * StoreLayout.MIB;
 
@@ -79,6 +82,24 @@ final class MappedWritePath implements WritePath {
 
     @Override
     public void write(final int from, final int to) throws IOException {
+        for (int start = from; start < to; ) {
+            final int end = to - start <= MAPPED_BYTES ? to : nextDocumentFrom(start, start + MAPPED_BYTES);
+            writePortion(start, end);
+            start = end;
+        }
+    }
+
+    /** Follows the documents from {@code first} to the first boundary at or after {@code offset}. */
+    private int nextDocumentFrom(final int first, final int offset) {
+        long document = first;
+        while (document < offset) {
+            final int length = buffer.getInt((int) document, LITTLE_ENDIAN);
+            document = StoreFormat.align(document + StoreFormat.DOCUMENT_HEADER_LENGTH + length);
+        }
+        return (int) document;
+    }
+
+    private void writePortion(final int from, final int to) throws IOException {
         makeWritable(from, to);
         final long firstRead = lastDocument;
         for (int document = from; document < to; ) {

@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,6 +34,10 @@ final class MappedWriteIT {
     private static final int APPENDED_MIB = 300;
     private static final long MOST_RESIDENT_KIB = 150 << 10;
     private static final int PAGE_BYTES = 4096;
+    private static final int BURST_MIB = 16;
+    private static final int MOST_MAPPED_MIB = 3;
+    private static final Pattern FLUSH = Pattern.compile("msync\\(\\w+, (\\d+),");
+    private static final Pattern POPULATE_WRITE = Pattern.compile("madvise\\(\\w+, (\\d+), 0x17\\b");
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);
@@ -90,6 +96,40 @@ final class MappedWriteIT {
                 final long residentKib = cluster.node(1).residentKib();
                 assertTrue(residentKib < MOST_RESIDENT_KIB, residentKib + " KiB resident after " + mib + " MiB");
             }
+        }
+    }
+
+    /** A slow flush lets a large batch accumulate. Mapping it whole would double the memory that it takes. */
+    @Test
+    void aLargeBatchIsMappedInPortions() {
+        SystemCallFaults.assumePossible();
+        final Path trace = cluster.directory().resolve("trace");
+        final List<String> strace = new ArrayList<>(List.of("strace", "-f", "-qq", "--seccomp-bpf", "-X", "raw"));
+        strace.addAll(List.of("-o", trace.toString(), "-e", "trace=madvise,msync"));
+        strace.addAll(List.of("-e", "inject=msync:delay_enter=200000"));
+        cluster.startUnder(strace, 1);
+
+        ProcessCluster.untilTrue("a large batch", () -> {
+            try (RespClient client = cluster.client(cluster.awaitLeader())) {
+                IntStream.range(0, BURST_MIB).forEach(i -> client.send("APPEND", LARGE));
+                IntStream.range(0, BURST_MIB).forEach(i -> client.receive());
+            }
+            return longestRangeMib(trace, FLUSH) >= 2 * MOST_MAPPED_MIB;
+        });
+
+        final long mappedMib = longestRangeMib(trace, POPULATE_WRITE);
+        assertTrue(mappedMib >= 1 && mappedMib <= MOST_MAPPED_MIB, mappedMib + " MiB were mapped at once");
+    }
+
+    private static long longestRangeMib(final Path trace, final Pattern call) {
+        try {
+            return call.matcher(Files.readString(trace, ISO_8859_1))
+                    .results()
+                    .mapToLong(match -> Long.parseLong(match.group(1)) >> 20)
+                    .max()
+                    .orElse(0);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
