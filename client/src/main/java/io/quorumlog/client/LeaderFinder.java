@@ -428,6 +428,7 @@ final class LeaderFinder {
         private long pauseNs = FIRST_PAUSE_NS;
         private boolean anyAnswer;
         private boolean anyServed;
+        private boolean anySlowReply;
 
         Rounds(CallTime time) {
             this.time = time;
@@ -457,17 +458,23 @@ final class LeaderFinder {
             anyAnswer |= !(e instanceof SocketTimeoutException);
         }
 
+        /** A connected node has not replied in time. It may need longer, as a fresh read does without a leader. */
+        void replyTimedOut() {
+            anySlowReply = true;
+        }
+
         private boolean next() {
             if (!timeIsLeft()) {
                 return false;
             }
             pause(pauseNs, time.endNs());
             pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
-            if (!anyAnswer) {
+            if (!anyAnswer || anySlowReply && !anyServed) {
                 attemptNs = Math.min(2 * attemptNs, LONGEST_ATTEMPT_NS);
             }
             anyAnswer = false;
             anyServed = false;
+            anySlowReply = false;
             return true;
         }
     }

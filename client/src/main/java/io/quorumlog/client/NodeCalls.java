@@ -162,6 +162,7 @@ final class NodeCalls implements AutoCloseable {
         finder.survivor().check();
         CallTime time = callTime.begin(blockNs);
         LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
+        boolean lacksLeader = false;
         do {
             NodeRound nodes = new NodeRound(finder, isRead);
             for (ServerAddress address = nodes.next(); address != null; address = nodes.next()) {
@@ -183,12 +184,13 @@ final class NodeCalls implements AutoCloseable {
                 if (!mustBeRepeated(reply)) {
                     return reply;
                 }
+                lacksLeader = true;
                 if (Replies.isNotLeader(reply)) {
                     break; // to the one it names, which is the first candidate now
                 }
             }
         } while (finder.next(rounds));
-        throw new UnavailableException("no node answered" + finder.because());
+        throw new UnavailableException((lacksLeader ? "no leader found" : "no node answered") + finder.because());
     }
 
     /** False if another node should serve the read; the connection is then given up. */
@@ -236,7 +238,7 @@ final class NodeCalls implements AutoCloseable {
         try {
             connection.send(frame, time.endNs());
             Reply reply = connection.receive(time, silenceNs);
-            finder.answered(connection.address(), null);
+            finder.answered(connection.address(), Replies.isNoLeader(reply) ? "reports no leader" : null);
             if (Replies.isLoggedOut(reply)) {
                 connection.close();
             } else {
@@ -246,6 +248,9 @@ final class NodeCalls implements AutoCloseable {
         } catch (IOException e) {
             connection.close();
             time.setBack(endNs); // Bytes that were of no use give no time for more attempts.
+            if (e instanceof SocketTimeoutException) {
+                rounds.replyTimedOut();
+            }
             finder.failed(connection.address(), e, rounds);
             return null;
         }

@@ -1,10 +1,14 @@
 package io.quorumlog.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads that start at a time or at the end, or are fresh. */
@@ -60,5 +64,40 @@ class ReadStartTest extends WriterFixture {
         assertEquals(1, client.lastFresh());
 
         assertTrue(a.received().containsAll(List.of("READ @0 COUNT 5", "READ 1 COUNT 5 FRESH", "LAST FRESH")));
+    }
+
+    /** A node waits three election timeouts for its leader, which is longer than the client's first attempt. */
+    @Test
+    @Tag("slow")
+    void slowFreshReadIsAwaitedWhileAnotherNodeIsDown() {
+        a.log().add("x");
+        a.script((words, session) -> {
+            if (words.contains("FRESH")) {
+                TimeUnit.NANOSECONDS.sleep(LeaderFinder.FIRST_ATTEMPT_NS * 3 / 2);
+            }
+            return false;
+        });
+        b.close();
+
+        assertEquals(1, client().lastFresh());
+    }
+
+    @Test
+    void freshReadWithoutALeaderSaysSo() {
+        a.script((words, session) -> {
+            if (words.contains("FRESH")) {
+                session.reply("-NOLEADER no leader is known\r\n");
+            }
+            return words.contains("FRESH");
+        });
+        b.close();
+        QuorumLogClient client = build(builder().timeout(SHORT));
+
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            String message =
+                    assertThrows(UnavailableException.class, client::lastFresh).getMessage();
+            assertTrue(message.startsWith("no leader found: "), message);
+            assertTrue(message.contains(a.address() + " reports no leader"), message);
+        });
     }
 }
