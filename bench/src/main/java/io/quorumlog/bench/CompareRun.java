@@ -14,6 +14,7 @@ final class CompareRun {
     static final int IN_FLIGHT = ClientLoad.PIPELINES.inFlight();
 
     private static final long LOAD_BEFORE_KILL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_LOAD_ATTEMPTS = 5;
     private static final double NS_PER_MS = 1e6;
 
     private final List<ComparedCluster.Launcher> systems;
@@ -100,9 +101,7 @@ final class CompareRun {
             final CompareLoad load = new CompareLoad(log, client);
             for (int kill = 1; kill <= kills; kill++) {
                 System.err.println("failover " + kill + " of " + kills + ": " + log);
-                cluster.awaitLeader(log);
-                load.awaitAppend();
-                load.run(1, LOAD_BEFORE_KILL_NS);
+                loadBeforeKill(cluster, log, load);
                 final int leader = cluster.awaitLeader(log);
                 final long startNs = System.nanoTime();
                 cluster.process(leader).destroyForcibly();
@@ -112,6 +111,24 @@ final class CompareRun {
                 if (kill < kills) {
                     cluster.restart(leader);
                 }
+            }
+        }
+    }
+
+    /** With the short timeouts, a busy machine can cause a failover of its own, which fails an append. */
+    private static void loadBeforeKill(final ComparedCluster cluster, final String log, final CompareLoad load)
+            throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            cluster.awaitLeader(log);
+            load.awaitAppend();
+            try {
+                load.run(1, LOAD_BEFORE_KILL_NS);
+                return;
+            } catch (final IOException e) {
+                if (attempt == MAX_LOAD_ATTEMPTS) {
+                    throw e;
+                }
+                System.err.println("  repeating the load before the kill: " + e.getMessage());
             }
         }
     }
