@@ -112,7 +112,7 @@ final class ElectionTimer {
         roundTrips.onAnswered(slot, nowNs);
         final long fittingTimeoutNs = roundTrips.newFittingTimeoutNs(slot);
         if (fittingTimeoutNs != 0) {
-            effects.onFarMember(members.id(slot), roundTrips.ns(slot), fittingTimeoutNs);
+            effects.onFarMember(members.id(slot), roundTrips.reportedNs(slot), fittingTimeoutNs);
         }
     }
 }

@@ -12,8 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.ProtocolException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose messages take long: they wait for each other as long as that, and not for ever. */
 class FarMembersTest {
@@ -107,6 +111,41 @@ class FarMembersTest {
         assertEquals(List.of(), named(500), "that timeout would do");
         assertEquals(List.of(), named(900));
         assertEquals(List.of("1 finds 3 too far away ms=900 fitting=1800"), named(900));
+    }
+
+    /** Answers each pre-vote request to member 3 after a delay, and returns the warnings of one minute. */
+    private List<String> warningsAtRoundTrip(final long roundTripMs) {
+        final Deque<Long> repliesDueMs = new ArrayDeque<>();
+        final long endMs = fixture.nowMs() + 60_000;
+        while (fixture.nowMs() < endMs) {
+            fixture.advance(10);
+            fixture.fire(1);
+            fixture.taken(1, 3).forEach(request -> repliesDueMs.add(fixture.nowMs() + roundTripMs));
+            while (!repliesDueMs.isEmpty() && repliesDueMs.peek() <= fixture.nowMs()) {
+                repliesDueMs.remove();
+                fixture.receive(1, preVoteReply(3, 4, 5, false));
+            }
+        }
+        return fixture.takeEvents().stream()
+                .filter(event -> event.contains("too far away"))
+                .toList();
+    }
+
+    /** The member retries before the first reply arrives, and replies do not identify their request. */
+    @ParameterizedTest
+    @ValueSource(longs = {640, 650, 970, 1_300})
+    void warningGivesTheWholeRoundTripWhenRequestsOverlap(final long roundTripMs) {
+        assertEquals(
+                List.of("1 finds 3 too far away ms=" + roundTripMs + " fitting=" + 2 * roundTripMs),
+                warningsAtRoundTrip(roundTripMs));
+    }
+
+    @Test
+    void lostRequestToANearbyMemberCausesNoWarning() {
+        fixture.timeout(1);
+        fixture.dropAll();
+
+        assertEquals(List.of(), warningsAtRoundTrip(10));
     }
 
     /** 3.10: each step of a handover takes a way and back, so each has an election timeout. */
