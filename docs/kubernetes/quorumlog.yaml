@@ -58,7 +58,7 @@ spec:
     spec:
       containers:
         - name: quorumlog
-          image: registry.example.com/quorumlog:0.3.0
+          image: registry.example.com/quorumlog:0.4.0
           env:
             - name: QUORUMLOG_NODE_ID
               valueFrom:
