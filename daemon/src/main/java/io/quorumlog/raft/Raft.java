@@ -113,9 +113,13 @@ public final class Raft {
                 "the last entry is ahead of the current term (last, term)",
                 log.lastTerm(),
                 term);
-        role = new Follower(this, NONE);
+        final Follower follower = new Follower(this, NONE);
+        role = follower;
         followLogMembership();
         resetElectionTimer();
+        if (membership.voters() == 1 && members.isVoter(self)) {
+            follower.campaignAfter(blank ? RaftLimits.SOLE_VOTER_BOOTSTRAP_NS : 0, "the only voter");
+        }
     }
 
     // Inputs.

@@ -114,5 +114,11 @@ final class RaftLimits {
      */
     static final int FOUNDING_TIMEOUTS = 5;
 
+    /**
+     * The longest wait of a sole voter without data. If it has lost its disk after the cluster grew, the other members
+     * reconnect within this time, and keep it from bootstrapping.
+     */
+    static final long SOLE_VOTER_BOOTSTRAP_NS = 600_000_000;
+
     private RaftLimits() {}
 }
