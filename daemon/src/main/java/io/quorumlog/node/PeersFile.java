@@ -1,5 +1,6 @@
 package io.quorumlog.node;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaConfig.Retained;
@@ -25,6 +26,9 @@ final class PeersFile {
     private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);
     private static final int MAX_BYTES = 4096;
     private static final String CHECKSUM = "crc32c ";
+    /** Names the level, because a cluster that was new to an earlier version is not new to this one. */
+    private static final String NEW_CLUSTER = "new-cluster " + Level.NEWEST;
+
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Path file;
@@ -57,7 +61,7 @@ final class PeersFile {
         boolean isNewCluster = false;
         for (final String line : body.lines().toList()) {
             final String[] words = line.split(" ");
-            isNewCluster |= line.equals("new-cluster");
+            isNewCluster |= line.equals(NEW_CLUSTER);
             if (words.length == 3 && words[0].equals("level")) {
                 levels.put(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             } else if (words.length == 5 && words[0].equals("retention")) {
@@ -70,7 +74,7 @@ final class PeersFile {
     }
 
     private static String format(final KnownPeers known) {
-        final StringBuilder body = new StringBuilder(known.isNewCluster() ? "new-cluster\n" : "");
+        final StringBuilder body = new StringBuilder(known.isNewCluster() ? NEW_CLUSTER + "\n" : "");
         new TreeMap<>(known.levels()).forEach((id, level) -> body.append("level " + id + " " + level + "\n"));
         new TreeMap<>(known.retention())
                 .forEach((id, limits) -> body.append("retention " + id + " " + limits.bytes() + " " + limits.ms() + " "

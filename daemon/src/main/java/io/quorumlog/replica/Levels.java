@@ -17,7 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The cluster's {@link Level}: what each member speaks, and when a leader raises the level. It rises by itself to what
  * all members have spoken for a day, so that an operator who finds a fault soon after an upgrade can still downgrade.
- * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level.
+ * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level. An
+ * existing cluster passes {@link Level#HIGHEST_AUTOMATIC} only by command.
  */
 final class Levels {
     /** What another member said when it was last connected; zeros if it never was. */
@@ -149,13 +150,17 @@ final class Levels {
         return level;
     }
 
+    private int automaticLevel() {
+        return peers.isNewCluster() ? spokenByAll() : Math.min(spokenByAll(), Level.HIGHEST_AUTOMATIC);
+    }
+
     /**
      * How long it takes until the level rises by itself, if all stays as it is.
      *
      * @return -1 if it does not rise
      */
     long risesInNs(final long nowNs) {
-        if (!areAllConnected() || spokenByAll() <= log.nextLevel()) {
+        if (!areAllConnected() || automaticLevel() <= log.nextLevel()) {
             return -1;
         }
         if (peers.isNewCluster()) {
@@ -173,7 +178,7 @@ final class Levels {
         if (nowNs >= nextLookNs) {
             nextLookNs = nowNs + config.heartbeatNs();
             if (raft.role() == RoleKind.LEADER && risesInNs(nowNs) == 0) {
-                raise(raft, spokenByAll());
+                raise(raft, automaticLevel());
             } else if (raft.role() == RoleKind.LEADER && isRetentionLevelAllowed() && retention.isSpaceUrgent()) {
                 raise(raft, Level.RETENTION);
             }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LevelProbationTest {
     @Test
     void clusterThatAnOlderVersionCallsNewWaitsBeforeItRaisesTheLevel() {
-        final int older = Level.NEWEST - 1;
+        final int older = Level.HIGHEST_AUTOMATIC - 1;
         final ScriptedCluster cluster = new ScriptedCluster(
                 3,
                 own -> new MemberSettings(
@@ -20,6 +20,11 @@ class LevelProbationTest {
 
         final Replica leader = cluster.leader(cluster.members).replica;
         assertEquals(older, leader.level());
-        cluster.await("the newest level", () -> leader.level() == Level.NEWEST);
+        cluster.await("the automatic rise", () -> leader.level() > older);
+        cluster.run(3 * ScriptedCluster.LEVEL_PROBATION_MS);
+        assertEquals(Level.HIGHEST_AUTOMATIC, leader.level());
+
+        cluster.leader(cluster.members).ask("LEVEL " + Level.NEWEST);
+        assertEquals(Level.NEWEST, leader.level());
     }
 }

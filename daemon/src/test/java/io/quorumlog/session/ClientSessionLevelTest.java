@@ -59,13 +59,13 @@ class ClientSessionLevelTest {
 
     @Test
     void whatIsNoLevelIsRefused() {
-        client.line("LEVEL 6", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
+        client.line("LEVEL 7", "LEVEL 9223372036854775807", "LEVEL 0", "LEVEL x");
 
         assertEquals(
-                "-ERR this version supports feature levels 1 to 5, not 6\r\n"
-                        + "-ERR this version supports feature levels 1 to 5, not 9223372036854775807\r\n"
-                        + "-ERR level must be a whole number from 1 to 5, not '0'\r\n"
-                        + "-ERR level must be a whole number from 1 to 5, not 'x'\r\n",
+                "-ERR this version supports feature levels 1 to 6, not 7\r\n"
+                        + "-ERR this version supports feature levels 1 to 6, not 9223372036854775807\r\n"
+                        + "-ERR level must be a whole number from 1 to 6, not '0'\r\n"
+                        + "-ERR level must be a whole number from 1 to 6, not 'x'\r\n",
                 client.replies());
     }
 

@@ -17,8 +17,15 @@ public final class Level {
 
     /** Named streams. */
     public static final int STREAMS = 5;
+    /** The formats of version 0.4. */
+    public static final int VERSION_0_4 = 6;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = STREAMS;
+    public static final int NEWEST = VERSION_0_4;
+    /**
+     * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
+     * at an unknown format, and the members cannot tell whether those have been upgraded.
+     */
+    public static final int HIGHEST_AUTOMATIC = STREAMS;
 
     private Level() {}
 }

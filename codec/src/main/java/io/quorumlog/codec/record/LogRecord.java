@@ -41,7 +41,7 @@ public final class LogRecord {
      */
     public static final int MAX_PAYLOAD_BYTES = 16 * 1024 * 1024;
     /** The newest version that this program reads. It writes the oldest one that can say what a record says. */
-    public static final byte VERSION = 5;
+    public static final byte VERSION = Level.NEWEST;
     /** Flag: the next entry belongs to the same atomic batch. Only in records of version 3 and later. */
     public static final short MORE = 1;
 
