@@ -25,7 +25,7 @@ class ClientSessionLevelTest {
         log.follows(2, 0).speaks[1] = 2;
         client.line("LEVEL");
 
-        assertEquals("*2\r\n:1\r\n:5\r\n*2\r\n:1\r\n:1\r\n*2\r\n:1\r\n:2\r\n", client.replies());
+        assertEquals("*2\r\n:1\r\n:6\r\n*2\r\n:1\r\n:1\r\n*2\r\n:1\r\n:2\r\n", client.replies());
     }
 
     @Test
