@@ -1,5 +1,6 @@
 package io.quorumlog.command.admin;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
@@ -23,6 +24,7 @@ public final class MembershipCommand implements ActiveCommand {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final CommandContext context;
+    private final Command command;
     private final ChangeRequest request;
     private final long giveUpNs;
     private long retryNs;
@@ -32,7 +34,8 @@ public final class MembershipCommand implements ActiveCommand {
     private long term;
     private boolean isOver;
 
-    private MembershipCommand(final CommandContext context, final ChangeRequest request) {
+    private MembershipCommand(final CommandContext context, final Command command, final ChangeRequest request) {
+        this.command = command;
         this.context = context;
         this.request = request;
         retryNs = context.log().nowNs();
@@ -84,7 +87,8 @@ public final class MembershipCommand implements ActiveCommand {
                         text(request, newAt + 1),
                         text(request, newAt + 2));
         final int removedId = oldAt == 0 ? 0 : (int) request.argumentAsLong(oldAt);
-        return context.continueWith(new MembershipCommand(context, new ChangeRequest(removedId, added)));
+        return context.continueWith(
+                new MembershipCommand(context, request.command(), new ChangeRequest(removedId, added)));
     }
 
     private static String text(final Request request, final int argument) {
@@ -111,6 +115,11 @@ public final class MembershipCommand implements ActiveCommand {
     }
 
     private void attempt(final ReplicatedLog log) {
+        final String denial = context.auth().refusal(command, 1);
+        if (denial != null) {
+            fail(denial);
+            return;
+        }
         final ChangeResult result = log.changeMembers(request);
         if (result instanceof ChangeResult.Appended appended) {
             index = appended.index();

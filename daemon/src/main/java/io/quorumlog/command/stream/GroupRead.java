@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.BlockedReaders;
@@ -81,6 +82,11 @@ public final class GroupRead implements ActiveCommand {
             return;
         }
         giveUpNs = NEVER;
+        final String denial = context.auth().refusal(Command.XREADGROUP, 1);
+        if (denial != null) {
+            answer(ReplyPlan.error(denial), poll.changes);
+            return;
+        }
         switch (log.streams().isReady() ? poll.run() : GroupPoll.Result.HELD_UP) {
             case ANSWERED -> answer(poll.plan, poll.changes);
             case EMPTY -> awaitMessage();
