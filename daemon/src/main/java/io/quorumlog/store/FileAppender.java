@@ -82,9 +82,9 @@ final class FileAppender implements AutoCloseable {
     }
 
     /** Without a system call that takes page faults, a failed disk would crash the JVM with SIGBUS. */
-    private static boolean isMapped(final WriteMode mode) {
-        if (mode == WriteMode.MAPPED && !MappedPages.isSupported()) {
-            LOG.info("write-mode=direct reason=\"mapped writes need Linux 5.14 or later\"");
+    private boolean isMapped(final WriteMode mode) {
+        if (mode == WriteMode.MAPPED && !tablePages().isSupported()) {
+            LOG.info("write-mode=direct reason=\"mapped writes need Linux 5.14 or later, with MADV_POPULATE_WRITE\"");
             return false;
         }
         return mode == WriteMode.MAPPED;

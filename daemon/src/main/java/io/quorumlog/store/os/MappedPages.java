@@ -18,9 +18,9 @@ public final class MappedPages {
         return address;
     }
 
-    /** Whether {@link #makeWritable} works, as it does from Linux 5.14 on. */
-    public static boolean isSupported() {
-        return LibC.madvise(0, 0, LibC.MADV_POPULATE_WRITE); // An empty range checks only that the advice is known.
+    /** Whether {@link #makeWritable} works, as it does from Linux 5.14 on. Only a real page shows that under gVisor. */
+    public boolean isSupported() {
+        return makeWritable(0, FileSpace.PAGE_BYTES) && makeReadable(0, FileSpace.PAGE_BYTES);
     }
 
     /**
