@@ -10,20 +10,44 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/** Any process, whether or not it is a child of this one. Uses {@code /proc} where it exists, and {@code ps} elsewhere. */
+/** Any process, whether or not it is a child of this one. Uses {@code /proc} where it exists, and ps and lsof elsewhere. */
 @NullMarked
-public record OsProcess(long pid) {
-    public static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/cmdline"));
+public record OsProcess(long pid, boolean usesProc) {
+    private static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/cmdline"));
 
     /** Positions in {@code /proc/PID/stat}, counted from the field after the command name. */
     private static final int STATE = 0;
 
     private static final int THREADS = 17;
 
+    public OsProcess(long pid) {
+        this(pid, HAS_PROC);
+    }
+
+    /** Returns the processes whose command line contains a text. */
+    public static List<OsProcess> withText(String text) {
+        return withText(text, HAS_PROC);
+    }
+
+    static List<OsProcess> withText(String text, boolean usesProc) {
+        if (usesProc) {
+            return ProcessHandle.allProcesses()
+                    .map(process -> new OsProcess(process.pid(), true))
+                    .filter(process -> process.commandLineContains(text))
+                    .toList();
+        }
+        return output("ps", "-A", "-ww", "-o", "pid=", "-o", "args=")
+                .lines()
+                .map(line -> line.strip().split(" ", 2))
+                .filter(line -> line.length == 2 && line[0].matches("[0-9]{1,18}") && line[1].contains(text))
+                .map(line -> new OsProcess(Long.parseLong(line[0]), false))
+                .toList();
+    }
+
     /** A zombie has ended, unless it still has other threads: those keep its locks and ports. */
     public boolean isRunning() {
-        if (!HAS_PROC) {
-            return ProcessHandle.of(pid).isPresent();
+        if (!usesProc) {
+            return ProcessHandle.of(pid).isPresent() && !ps("state").startsWith("Z");
         }
         List<String> stat = stat();
         return stat.size() > THREADS
@@ -31,7 +55,7 @@ public record OsProcess(long pid) {
     }
 
     public boolean isPaused() {
-        return stat().get(STATE).equals("T");
+        return (usesProc ? stat().get(STATE) : ps("state")).startsWith("T");
     }
 
     /** Returns whether the signal was sent. {@link ProcessHandle} can send only TERM and KILL. */
@@ -50,24 +74,36 @@ public record OsProcess(long pid) {
     }
 
     /** Returns whether these arguments follow each other in its command line. */
-    public boolean hasArguments(String first, String second) throws IOException {
-        String separator = HAS_PROC ? "\0" : " ";
-        String commandLine = HAS_PROC ? read("cmdline") : commandLineFromPs();
-        return (commandLine + separator).contains(separator + first + separator + second + separator);
-    }
-
-    private String commandLineFromPs() throws IOException {
-        try (InputStream output =
-                helper("ps", "-o", "args=", "-p", Long.toString(pid)).getInputStream()) {
-            return new String(output.readAllBytes(), StandardCharsets.UTF_8).replaceFirst("\n$", "");
-        }
+    public boolean hasArguments(String first, String second) {
+        String separator = usesProc ? "\0" : " ";
+        return (commandLine() + separator).contains(separator + first + separator + second + separator);
     }
 
     public boolean commandLineContains(String text) {
-        return read("cmdline").contains(text);
+        return commandLine().contains(text);
+    }
+
+    private String commandLine() {
+        return usesProc ? read("cmdline") : ps("args");
+    }
+
+    private String ps(String column) {
+        return output("ps", "-ww", "-o", column + "=", "-p", Long.toString(pid));
+    }
+
+    private static String output(String... command) {
+        try (InputStream output = helper(command).getInputStream()) {
+            return new String(output.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException notInstalled) {
+            return "";
+        }
     }
 
     public boolean hasOpen(Path file) {
+        if (!usesProc) {
+            return !output("lsof", "-t", "-a", "-p", Long.toString(pid), "--", file.toString())
+                    .isEmpty();
+        }
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(procFile("fd"))) {
             Path target = file.toRealPath();
             for (Path descriptor : descriptors) {

@@ -3,9 +3,7 @@ package io.quorumlog.client.cli.cluster;
 import io.quorumlog.processes.OsProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +27,9 @@ record NodeFinder(DataDirectory data) {
                 missing.add(id);
             }
         }
-        for (OsProcess process : missing.isEmpty() ? List.<OsProcess>of() : candidates()) {
+        for (OsProcess process : missing.isEmpty()
+                ? List.<OsProcess>of()
+                : OsProcess.withText(data.path().toString())) {
             for (int id : missing) {
                 if (process.commandLineContains(data.node(id).toString()) && isNode(process, id)) {
                     running.putIfAbsent(id, process);
@@ -50,24 +50,6 @@ record NodeFinder(DataDirectory data) {
         } catch (IOException missingOrUnreadable) {
             return Optional.empty();
         }
-    }
-
-    /** Returns the processes whose command line names the data directory. */
-    private List<OsProcess> candidates() throws IOException {
-        List<OsProcess> candidates = new ArrayList<>();
-        if (!OsProcess.HAS_PROC) {
-            return candidates;
-        }
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
-            for (Path entry : entries) {
-                OsProcess process =
-                        new OsProcess(Long.parseLong(entry.getFileName().toString()));
-                if (process.commandLineContains(data.path().toString())) {
-                    candidates.add(process);
-                }
-            }
-        }
-        return candidates;
     }
 
     /** The lock file identifies a node whose directory was moved or linked after it started. */
