@@ -22,7 +22,7 @@ public final class OriginMessages {
                 "data-dir had no BIRTH file, which is used to detect copies: the data is trusted, and the file"
                         + " has been created";
             case CREATION_TIME_UNKNOWN ->
-                "neither the file system nor Java reports file creation times, so a copy of data-dir can't be"
+                "neither the file system nor Java reports file creation times, or this user can't set file times, so a copy of data-dir can't be"
                         + " detected: the data is trusted";
         };
     }

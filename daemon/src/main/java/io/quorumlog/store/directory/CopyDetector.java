@@ -2,8 +2,6 @@ package io.quorumlog.store.directory;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.quorumlog.log.format.RecordStream;
@@ -18,10 +16,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -41,7 +39,8 @@ import java.util.regex.Pattern;
  * log lacks the anchor if it was written in place, and has a new creation time if it was renamed into place.
  *
  * <p>If the creation time is unavailable, Java returns the modification time or 1970. The modification time is set to a
- * fixed value so that both cases can be told from a real creation time.
+ * fixed value so that both cases can be told from a real creation time. Where it cannot be set, the creation time
+ * counts as unknown.
  *
  * <p>Used by one thread at a time.
  */
@@ -49,13 +48,17 @@ final class CopyDetector {
     static final String NAME = "BIRTH";
     static final String UNFINISHED_NAME = "BIRTH.new";
 
-    /** The modification time of every BIRTH file. All file systems can store whole seconds and years from 1980 on. */
+    /** The BIRTH file's usual modification time. All file systems can store whole seconds and years from 1980 on. */
     private static final Instant FIXED_MTIME = Instant.ofEpochSecond(TimeUnit.DAYS.toSeconds(10_957)); // 2000-01-01
+
+    /** Enough to differ from the creation time on a file system that rounds to two seconds. */
+    private static final int LATER_MTIME_SECONDS = 3;
 
     /** Maximum time between two renewals while the log grows. */
     static final long SPACING_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final String UNKNOWN = "unknown";
+    private static final String RUNNING = "running\n";
     private static final Pattern TEXT =
             Pattern.compile("(?:" + UNKNOWN + "|(\\d{1,12})\\.(\\d{9}))\n.*", Pattern.DOTALL);
     private static final Pattern FILE_CREATED = Pattern.compile("(?m)^file (\\d{1,12})\\.(\\d{9})$");
@@ -70,6 +73,7 @@ final class CopyDetector {
     private final LongSupplier nanoTime;
     private long anchorPosition = RecordStream.NONE; // position of the anchor
     private long renewedNs;
+    private boolean isStopping;
     private Thread renewalThread; // runs the latest renewal; null before the first
 
     /** Looks up the creation time of a file. */
@@ -124,10 +128,25 @@ final class CopyDetector {
 
     private boolean isLogFileReplaced(final LogAnchor anchor, final String content) throws IOException {
         final Matcher created = FILE_CREATED.matcher(content);
-        return anchor != null
-                && created.find()
-                && Files.exists(logFile(anchor))
-                && !isSame(instant(created), creationTimes.of(logFile(anchor)));
+        if (anchor == null || !created.find() || !Files.exists(logFile(anchor))) {
+            return false;
+        }
+        final Instant found = creationTimes.of(logFile(anchor));
+        return isKnown(instant(created)) && isKnown(found) && !isSame(instant(created), found);
+    }
+
+    /** Older btrfs reports 0 for a file that it has recovered after a power failure. */
+    private static boolean isKnown(final Instant created) {
+        return created.getEpochSecond() > 0;
+    }
+
+    /** Whether the node that wrote the BIRTH file had not shut down, so that retention may have been deleting files. */
+    boolean isOfRunningNode() {
+        try (InputStream file = Files.newInputStream(path)) {
+            return new String(file.readNBytes(MAX_BYTES), US_ASCII).contains(RUNNING);
+        } catch (final IOException e) {
+            throw failed("read", e);
+        }
     }
 
     /** Damage never creates a file, so such a file shows that a restore has removed the end of the log. */
@@ -158,7 +177,7 @@ final class CopyDetector {
     /** Returns the creation time of a file whose modification time is {@link #FIXED_MTIME}, or null if unknown. */
     private Instant creationTime(final Path file) throws IOException {
         final Instant created = creationTimes.of(file);
-        return created.equals(FIXED_MTIME) || created.getEpochSecond() <= 0 ? null : created;
+        return created.equals(FIXED_MTIME) || !isKnown(created) ? null : created;
     }
 
     /**
@@ -205,29 +224,51 @@ final class CopyDetector {
     /** @return the creation time that was recorded, or null if none was */
     private Instant write(final boolean recordsTime, final LogAnchor anchor) throws IOException {
         final Path unfinished = directory.resolve(UNFINISHED_NAME);
-        Files.deleteIfExists(unfinished); // Reusing an old file would keep its creation time.
-        final Instant created;
-        try (FileChannel channel = FileChannel.open(unfinished, CREATE, TRUNCATE_EXISTING, WRITE)) {
-            setFixedMtime(unfinished);
-            created = recordsTime ? creationTime(unfinished) : null;
+        Instant mtime = FIXED_MTIME;
+        Instant found = create(unfinished, mtime);
+        if (found == null) {
+            // macOS lowers the creation time to an earlier modification time.
+            mtime = Instant.now().plusSeconds(LATER_MTIME_SECONDS).truncatedTo(ChronoUnit.SECONDS);
+            found = create(unfinished, mtime);
+        }
+        final Instant created = recordsTime ? found : null;
+        try (FileChannel channel = FileChannel.open(unfinished, WRITE)) {
             final String content = (created == null ? UNKNOWN : text(created)) + "\n"
                     + (anchor == null ? "" : anchor.line())
                     + (anchor == null || created == null
                             ? ""
                             : "file " + text(creationTimes.of(logFile(anchor))) + "\n");
-            final ByteBuffer text = ByteBuffer.wrap((content + EXPLANATION).getBytes(US_ASCII));
+            final ByteBuffer text =
+                    ByteBuffer.wrap((content + (isStopping ? "" : RUNNING) + EXPLANATION).getBytes(US_ASCII));
             while (text.hasRemaining()) {
                 channel.write(text);
             }
-            setFixedMtime(unfinished);
+            setMtime(unfinished, created == null ? FIXED_MTIME : mtime);
             channel.force(true);
         }
         Files.move(unfinished, path, ATOMIC_MOVE);
         return created;
     }
 
-    private static void setFixedMtime(final Path file) throws IOException {
-        Files.getFileAttributeView(file, BasicFileAttributeView.class).setTimes(FileTime.from(FIXED_MTIME), null, null);
+    /** Creates an empty file. Returns its creation time, or null if that cannot be told from the modification time. */
+    private Instant create(final Path file, final Instant mtime) throws IOException {
+        Files.deleteIfExists(file); // Reusing an old file would keep its creation time.
+        Files.createFile(file);
+        if (!setMtime(file, mtime)) {
+            return null;
+        }
+        final Instant created = creationTime(file);
+        return Files.getLastModifiedTime(file).toInstant().equals(created) ? null : created;
+    }
+
+    /** Only a file's owner can set its times, and on a share that may be another user. */
+    private static boolean setMtime(final Path file, final Instant mtime) {
+        try {
+            Files.setLastModifiedTime(file, FileTime.from(mtime));
+            return true;
+        } catch (final IOException e) {
+            return false;
+        }
     }
 
     /**
@@ -259,6 +300,7 @@ final class CopyDetector {
             if (renewalThread != null) {
                 renewalThread.join();
             }
+            isStopping = true;
             renewIfOwn(Math.max(hardState, anchorPosition));
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
