@@ -82,6 +82,7 @@ final class NodeAssembly {
                         new RoleLogger(),
                         new MembershipLogger(config.nodeId(), config.cluster(), config.isJoining()),
                         new BlankStateLogger(log, config.isJoining()),
+                        new AssumedTrim(config.nodeId(), opened, log),
                         new EntrySizeLogger(config.maxEntryBytes()),
                         new RoundTripLogger(config.electionTimeoutMs()),
                         new AuditLogger()),

@@ -39,6 +39,7 @@ record NodeEnvironment(
         RoleLogger roles,
         MembershipLogger membership,
         BlankStateLogger blankState,
+        AssumedTrim assumedTrim,
         EntrySizeLogger sizes,
         RoundTripLogger roundTrips,
         AuditLogger audit)
@@ -173,6 +174,7 @@ record NodeEnvironment(
 
     @Override
     public void onBlankStateEnded(final long term, final int leaderId) {
+        assumedTrim.onBlankStateEnded(leaderId);
         blankState.onEnded(term, leaderId);
     }
 

@@ -19,7 +19,7 @@ public final class OldFiles {
     public static final long STEP_BYTES = 8L * StoreLayout.MIB;
 
     /** The end of a deleted file stays readable, so that a tailer that is almost up to date reaches the next file. */
-    static final long READABLE_BYTES = StoreLayout.MIB;
+    public static final long READABLE_BYTES = StoreLayout.MIB;
 
     private final Path directory;
     private final Runnable onDeleted;

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 public final class LogSurvey {
     private final StoredFiles files;
     private final List<FileSurvey> surveys = new ArrayList<>();
-    private final SupersededEntries truncations = new SupersededEntries();
+    private SupersededEntries truncations = new SupersededEntries();
     private final FileHeaderRecord header = new FileHeaderRecord();
 
     private NodeIdentity identity;
@@ -90,6 +90,11 @@ public final class LogSurvey {
                 public void onDamage(final LogState before) {
                     survey.state = before;
                 }
+
+                @Override
+                public void onRestart() {
+                    survey.clear();
+                }
             });
             survey.report = recovered.report();
             survey.state = recovered.takeState();
@@ -97,6 +102,16 @@ public final class LogSurvey {
             survey.damage = e;
         }
         return survey;
+    }
+
+    private void clear() {
+        surveys.clear();
+        truncations = new SupersededEntries();
+        lastPosition = RecordStream.NONE;
+        lastIndex = 0;
+        records = 0;
+        entryRecords = 0;
+        batchRecords = 0;
     }
 
     private void onRecord(final long position, final LogRecord record) {
@@ -222,6 +237,12 @@ public final class LogSurvey {
     public boolean lacksNeededEntries() {
         final long needed = state.neededFrom().newest();
         return needed > 0 && needed <= state.baseIndex();
+    }
+
+    /** Whether the log starts at its {@linkplain StoredFiles#assumedStart assumed start}, and shows no trim up to there. */
+    public boolean isStartAssumed() {
+        return files.assumedStart() != StoredFiles.NO_FILE
+                && state.trimmedBefore().newest() <= state.baseIndex();
     }
 
     /** Index of the last entry, or 0 if there is none. */

@@ -13,4 +13,7 @@ interface RecordObserver {
 
     /** Receives the state of the log before the damage that recovery is about to report. */
     default void onDamage(final LogState before) {}
+
+    /** Recovery starts over at another file, so all records so far are void. */
+    default void onRestart() {}
 }

@@ -11,6 +11,7 @@ import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.FileHeaderRecord;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.RecordStream;
+import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.StoredFiles.Found;
 import java.util.Arrays;
 
@@ -198,6 +199,59 @@ public final class Recovery {
             final int filesRead,
             final boolean isCut) {
         final int[] found = files.numbers();
+        try {
+            return recover(files, found, identity, observer, filesRead, isCut);
+        } catch (final DamagedLogException e) {
+            final int[] live = filesRead == ALL ? afterTrimmedDamage(files, found, identity, e) : null;
+            if (live == null) {
+                throw e;
+            }
+            observer.onRestart();
+            return recover(files, live, identity, observer, ALL, isCut);
+        }
+    }
+
+    /**
+     * Returns the files after the damage if they show that all earlier ones were due for deletion, or else null. Only
+     * committed entries count, because the earlier files will be deleted.
+     */
+    private static int[] afterTrimmedDamage(
+            final StoredFiles files, final int[] found, final NodeIdentity identity, final DamagedLogException damage) {
+        int skipped = damage.position() == RecordStream.NONE ? Integer.MAX_VALUE : RecordStream.file(damage.position());
+        for (int first = 1; first < found.length; first++) {
+            if (found[first] <= skipped) {
+                continue;
+            }
+            final int[] rest = Arrays.copyOfRange(found, first, found.length);
+            final Recovery probe = new Recovery(files, rest, identity, RecordObserver.NONE, ALL, false, false, true);
+            boolean isWhole = true;
+            try {
+                probe.read();
+            } catch (final DamagedLogException e) {
+                isWhole = false;
+                skipped = e.position() == RecordStream.NONE ? skipped : RecordStream.file(e.position());
+            } catch (final StorageException foreign) {
+                return null;
+            }
+            final LogState state = probe.replay.state();
+            if (probe.replay.isPriorStateKnown() && state.releasedBefore() > state.baseIndex()) {
+                // After a wipe, file numbers restart, so files from an older backup can have higher numbers.
+                return state.lastIndex() >= damage.lastIntactIndex() ? rest : null;
+            }
+            if (isWhole) {
+                return null;
+            }
+        }
+        return null;
+    }
+
+    private static RecoveredLog recover(
+            final StoredFiles files,
+            final int[] found,
+            final NodeIdentity identity,
+            final RecordObserver observer,
+            final int filesRead,
+            final boolean isCut) {
         final LogStart start = LogStart.find(files, found, filesRead);
         if (start.file() > 0) {
             final int[] kept = Arrays.copyOfRange(found, start.file(), found.length);
@@ -215,6 +269,7 @@ public final class Recovery {
                 }
                 // The start of the log was not trimmed: a file is missing.
             }
+            observer.onRestart();
         }
         return new Recovery(
                         files, found, identity, observer, filesRead, false, start.isReset() && start.file() == 0, isCut)
@@ -227,7 +282,8 @@ public final class Recovery {
      */
     private boolean isPrefixBelow(final long index) {
         final LogState state = replay.state();
-        return replay.isPriorStateKnown() && (isCut || state.hasLostEntries() || index > state.baseIndex());
+        return replay.isPriorStateKnown()
+                && (isCut || state.hasLostEntries() || index > state.baseIndex() || numbers[0] == files.assumedStart());
     }
 
     /** Whether the entries before a damaged log's first file are trimmed. The trim entry may come after the damage. */

@@ -11,6 +11,8 @@ public interface StoredFiles {
     /** Name of the flush marker file, which holds {@link #flushedBefore()}, for messages. */
     String FLUSH_MARKER_NAME = "FLUSHED";
 
+    int NO_FILE = -1;
+
     /** The files' numbers, ascending. */
     int[] numbers();
 
@@ -28,6 +30,11 @@ public interface StoredFiles {
      * were flushed. It may lag behind the real flush position, but is never ahead of it.
      */
     long flushedBefore();
+
+    /** A file with which the log may start although it lacks the entry that trimmed the earlier ones, or {@link #NO_FILE}. */
+    default int assumedStart() {
+        return NO_FILE;
+    }
 
     /** Starts a scan at a file's first record. */
     Scan scan(int file);

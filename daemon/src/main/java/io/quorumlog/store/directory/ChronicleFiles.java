@@ -43,6 +43,7 @@ final class ChronicleFiles implements StoredFiles {
 
     private final Path directory;
     private final Origin origin;
+    private final int firstFile;
     private int newest = UNKNOWN;
 
     ChronicleFiles(final Path directory) {
@@ -50,6 +51,12 @@ final class ChronicleFiles implements StoredFiles {
     }
 
     ChronicleFiles(final Path directory, final Origin origin) {
+        this(directory, origin, NO_FILE);
+    }
+
+    /** @param firstFile the assumed start, before which all files are ignored; or {@link #NO_FILE} */
+    ChronicleFiles(final Path directory, final Origin origin, final int firstFile) {
+        this.firstFile = firstFile;
         this.directory = directory;
         this.origin = origin;
     }
@@ -60,6 +67,7 @@ final class ChronicleFiles implements StoredFiles {
             return paths.map(path -> path.getFileName().toString())
                     .filter(name -> name.endsWith(FileCycle.SUFFIX))
                     .mapToInt(this::number)
+                    .filter(file -> file >= firstFile)
                     .sorted()
                     .toArray();
         } catch (final IOException e) {
@@ -96,6 +104,15 @@ final class ChronicleFiles implements StoredFiles {
             throw new StorageException(path + ": cannot be read: " + IoErrors.of(e), e);
         }
         return !StoreFormat.mayBeLogFile(prefix);
+    }
+
+    @Override
+    public int assumedStart() {
+        if (firstFile != NO_FILE) {
+            return firstFile;
+        }
+        final int recorded = AssumedStart.read(directory);
+        return recorded != NO_FILE && Arrays.binarySearch(numbers(), recorded) == 0 ? recorded : NO_FILE;
     }
 
     @Override

@@ -105,13 +105,9 @@ public final class DamageRepair {
 
     private void begin() throws IOException {
         if (repairDirectory == null) {
-            int n = 1;
-            while (Files.exists(path(n, ""))) {
-                n++;
-            }
-            Files.createDirectory(path(n, PARTIAL));
+            final Path pending = Files.createDirectory(Path.of(unusedDirectory(directory) + PARTIAL));
             FileForce.forceDirectory(directory);
-            repairDirectory = path(n, PARTIAL);
+            repairDirectory = pending;
         }
         // The log will no longer reach the marked position. The deletion is flushed with the other changes.
         Files.deleteIfExists(directory.resolve(FlushMarker.NAME));
@@ -190,7 +186,12 @@ public final class DamageRepair {
                 + ", and the removed entries will be fetched from the leader";
     }
 
-    private Path path(final int n, final String suffix) {
-        return directory.resolve(PREFIX + n + suffix);
+    /** Returns the first {@code damaged-N} that does not exist. */
+    static Path unusedDirectory(final Path directory) {
+        int n = 1;
+        while (Files.exists(directory.resolve(PREFIX + n))) {
+            n++;
+        }
+        return directory.resolve(PREFIX + n);
     }
 }

@@ -167,7 +167,10 @@ public final class LogDirectory implements AutoCloseable {
     private RecoveredLog recover(final NodeIdentity identity, final DamageRepair repair, final boolean acceptsLoss) {
         final Path verify = directory.resolve(VERIFY_NAME);
         final boolean isToBeVerified = Files.exists(verify);
-        final int filesRead = isToBeVerified || repair.isPending() ? Integer.MAX_VALUE : FILES_READ;
+        // Only a copy's first start can tell holes that retention has punched from damage.
+        boolean mayLackTrim =
+                origin == Origin.COPY && !repair.isPending() && (acceptsLoss || copyDetector.isOfRunningNode());
+        final int filesRead = isToBeVerified || repair.isPending() || mayLackTrim ? Integer.MAX_VALUE : FILES_READ;
         long cutAt = Long.MAX_VALUE;
         while (true) {
             try {
@@ -191,6 +194,12 @@ public final class LogDirectory implements AutoCloseable {
                 // damage.
                 repair.cutOff(recovered.keptEnd());
             } catch (final DamagedLogException e) {
+                final int start = mayLackTrim ? AssumedStart.find(directory, e, acceptsLoss) : StoredFiles.NO_FILE;
+                mayLackTrim = false;
+                if (start != StoredFiles.NO_FILE) {
+                    AssumedStart.adopt(directory, start);
+                    continue;
+                }
                 final Membership members =
                         Objects.requireNonNullElse(MembershipSearch.newestIn(files), identity.membership());
                 // A pending repair may already have set aside the entries that added the other members.
@@ -383,6 +392,7 @@ public final class LogDirectory implements AutoCloseable {
             numbers = removeBefore(oldestFile, numbers); // The records just flushed allow this deletion.
         } else {
             delete(directory.resolve(FlushMarker.NAME)); // the marker of a log that no longer exists
+            delete(directory.resolve(AssumedStart.NAME));
         }
         FileForce.forceDirectory(directory);
 

@@ -1,5 +1,6 @@
 package io.quorumlog.store.directory;
 
+import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.LogSurvey;
 import io.quorumlog.log.recovery.StoredFiles;
@@ -82,6 +83,23 @@ public final class OfflineDirectory implements AutoCloseable {
     /** The log's files. */
     public StoredFiles files() {
         return files;
+    }
+
+    /**
+     * Reads the whole log, as the next start would.
+     *
+     * @param acceptsLoss whether to read it as {@link LogDirectory#openCuttingDamage} would
+     */
+    public LogSurvey survey(final boolean acceptsLoss) {
+        final LogSurvey whole = LogSurvey.of(files);
+        if (whole.damage() instanceof DamagedLogException damage
+                && origin == Origin.COPY
+                && pendingRepair() == null
+                && (acceptsLoss || new CopyDetector(directory, System::nanoTime).isOfRunningNode())) {
+            final int start = AssumedStart.find(directory, damage, acceptsLoss);
+            return start == StoredFiles.NO_FILE ? whole : LogSurvey.of(new ChronicleFiles(directory, origin, start));
+        }
+        return whole;
     }
 
     /** Whether this is a copy on which no node has run yet. Damage explains a missing end, so it takes precedence. */

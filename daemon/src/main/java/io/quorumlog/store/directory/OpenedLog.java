@@ -61,6 +61,11 @@ public final class OpenedLog implements AutoCloseable {
         return directory.origin();
     }
 
+    /** Whether the log starts with its {@link AssumedStart}. */
+    public boolean isStartAssumed() {
+        return !recovered.isEmpty() && directory.files().assumedStart() == recovered.oldestFile();
+    }
+
     CopyDetector copyDetector() {
         return directory.copyDetector();
     }
