@@ -34,6 +34,8 @@ public final class StreamAudit {
     private final StreamId id = new StreamId();
     private long checksum;
     private long liveMessages;
+    private boolean countsMissing;
+    private long missingMessages;
 
     /** @param firstIndex of the first entry that the log stores; the last one must be less than 2^31 above it */
     public StreamAudit(final long firstIndex) {
@@ -139,6 +141,15 @@ public final class StreamAudit {
         }
     }
 
+    /** Makes messages before the start of the log count as {@linkplain #missingMessages missing}, and not as failures. */
+    public void countMissing() {
+        countsMissing = true;
+    }
+
+    public long missingMessages() {
+        return missingMessages;
+    }
+
     /** Returns the number of live messages. */
     public long finish() {
         Invariant.check(checksum == 0, "a stream points to an entry with another ID or message count than expected");
@@ -165,7 +176,9 @@ public final class StreamAudit {
         long rest = trimmedMessages;
         for (int slot = 0; slot < list.size(); slot++) {
             final long index = list.index(slot);
-            if (rest < list.count(slot)) {
+            if (countsMissing && index < firstIndex) {
+                missingMessages += Math.max(0, list.count(slot) - Math.max(0, rest));
+            } else if (rest < list.count(slot)) {
                 check(index >= firstIndex, "a stream needs entry ", index, ", whose file was deleted");
                 wanted.set(bit(index));
                 checksum += hash(index, list.ms(slot), list.sequence(slot), list.count(slot));

@@ -13,6 +13,7 @@ public final class TableReplay {
     private final RowMap rows = new RowMap(new NativeMemory(bytes -> {}));
     private final TableEntry effects = new TableEntry();
     private long neededFrom;
+    private boolean isComplete;
 
     /** @param firstIndex of the first entry that the log stores, trimmed or not */
     public TableReplay(final long firstIndex) {
@@ -32,6 +33,7 @@ public final class TableReplay {
         } else if (entry.kind() == RecordKind.CHECKPOINT) {
             final long start = entry.buffer().getLong(LogRecord.HEADER_LENGTH, LITTLE_ENDIAN);
             neededFrom = CheckpointEntry.neededFrom(entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength());
+            isComplete |= start >= firstIndex;
             if (start == entry.index()) {
                 rows.clear();
             }
@@ -41,6 +43,11 @@ public final class TableReplay {
     /** Whether the log has a whole checkpoint, and all that it refers to. See {@link ReplicatedTable#isReady}. */
     public boolean isReady() {
         return neededFrom >= firstIndex;
+    }
+
+    /** Whether the log has a whole checkpoint. */
+    public boolean isComplete() {
+        return isComplete;
     }
 
     public RowMap rows() {

@@ -43,6 +43,23 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                         survey.damage());
     }
 
+    static StorageException incomplete(final String missing) {
+        return new StorageException(
+                "lacks " + missing
+                        + "; a leader can complete it, but to recover a cluster, prefer a directory or backup that lacks nothing");
+    }
+
+    /** Prints a line if the log's oldest entries are gone although it does not show that they were trimmed. */
+    static void describeAssumedStart(final Writer output, final LogSurvey survey) throws IOException {
+        if (survey.isStartAssumed()) {
+            line(
+                    output,
+                    "beware",
+                    "entries before " + survey.firstIndex()
+                            + " are missing, and count as trimmed: either retention deleted them while this copy was taken, or the copy is incomplete");
+        }
+    }
+
     /** Prints one name and value of the report. */
     static void line(final Writer output, final String name, final String value) throws IOException {
         output.write(String.format(Locale.ROOT, "%-18s%s%n", name, value));
@@ -53,7 +70,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
         @Override
         public void run(final Writer output) throws IOException {
             try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
-                final LogSurvey survey = LogSurvey.of(directory.files());
+                final LogSurvey survey = directory.survey(false);
                 final Path repair = directory.pendingRepair();
                 if (survey.damage() != null) {
                     throw damage(survey, repair);
@@ -81,6 +98,11 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                 }
                 if (RemovedMarker.exists(dataDir)) {
                     line(output, "at the next start", "refuses to start, because this member was removed");
+                }
+                final String missing = survey.isEmpty() ? null : StreamSurvey.missing(survey);
+                if (missing != null) {
+                    line(output, "missing", missing);
+                    throw incomplete(missing);
                 }
                 line(output, "sound", survey.records() + " records, every checksum right");
             }
@@ -131,6 +153,7 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
             if (survey.firstIndex() > 1) {
                 line(output, "trimmed", "before " + survey.firstIndex());
             }
+            describeAssumedStart(output, survey);
             line(output, "superseded", survey.supersededEntries() + " entries");
             for (final LogSurvey.FileContents file : survey.files()) {
                 line(

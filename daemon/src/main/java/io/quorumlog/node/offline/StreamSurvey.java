@@ -16,6 +16,7 @@ import java.io.Writer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The part of {@code --verify} that counts and checks streams. */
 @NullMarked
@@ -55,13 +56,42 @@ public final class StreamSurvey {
         }
     }
 
-    private void report(final Writer output) throws IOException {
+    /**
+     * Says which live messages a log lacks, as that of a member does while it catches up on a trimmed log.
+     *
+     * @param log a log that is not empty, and has an intact start
+     * @return null if it lacks none
+     */
+    static @Nullable String missing(final LogSurvey log) {
+        if (log.level() < Level.STREAMS || !log.lacksNeededEntries()) {
+            return null;
+        }
+        final StreamSurvey survey = new StreamSurvey(log);
+        survey.replay();
+        final String where = " before entry " + survey.firstIndex + ", where this log starts";
+        if (!survey.table.isComplete()) {
+            return "all streams, messages and consumer groups, if there are any: their last checkpoint is" + where;
+        }
+        if (log.lastIndex() - survey.firstIndex >= MAX_ENTRIES) {
+            return "all live messages" + where;
+        }
+        survey.audit.countMissing();
+        final long found = survey.followPointers();
+        final long missing = survey.audit.missingMessages();
+        return missing == 0 ? null : missing + " of " + (found + missing) + " live messages, which are" + where;
+    }
+
+    private void replay() {
         visit(firstIndex, log.lastIndex(), entry -> {
             messages += entry.kind() == RecordKind.MESSAGE ? 1 : 0;
             nodes += entry.kind() == RecordKind.NODE ? 1 : 0;
             audit.checkStructure(entry);
             table.apply(entry);
         });
+    }
+
+    private void report(final Writer output) throws IOException {
+        replay();
         final int streams = table.rows().count(StreamRow.TYPE);
         if (messages + nodes + streams == 0) {
             return;

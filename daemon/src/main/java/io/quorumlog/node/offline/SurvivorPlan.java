@@ -2,7 +2,6 @@ package io.quorumlog.node.offline;
 
 import static io.quorumlog.node.offline.OfflineTask.line;
 
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.NodeIdentity;
@@ -45,7 +44,7 @@ final class SurvivorPlan {
      */
     SurvivorPlan(final Path dataDir, final OfflineDirectory directory, final ClusterSpec setting) {
         this.dataDir = dataDir;
-        survey = LogSurvey.of(directory.files());
+        survey = directory.survey(true);
         lastIndex = usableLastIndex(survey);
         isCopy = survey.isCopy() || directory.isCopy(survey);
         hasLostEntries = survey.hasLostEntries() || directory.pendingRepair() != null;
@@ -179,8 +178,9 @@ final class SurvivorPlan {
         line(
                 output,
                 "may be lost",
-                "all entries after " + lastIndex + ", even acknowledged ones; if several directories are left, use the"
-                        + " one whose last entry has the highest term, then the highest index");
+                "all entries after " + lastIndex + ", even acknowledged ones; if several directories are left, use one"
+                        + " in which nothing is missing, and among those the one whose last entry has the highest term,"
+                        + " then the highest index");
         if (survey.commitIndex() < lastIndex) {
             line(
                     output,
@@ -188,13 +188,10 @@ final class SurvivorPlan {
                     "entries " + (survey.commitIndex() + 1) + " to " + lastIndex + " become committed, although they"
                             + " may never have been acknowledged, or were replaced on other members");
         }
-        if ((survey.damage() != null || hasLostEntries || survey.isBlank() || survey.lacksNeededEntries())
-                && survey.level() >= Level.STREAMS) {
-            line(
-                    output,
-                    "streams",
-                    "they lack the messages in files that retention has deleted; if those files held the last checkpoint"
-                            + " before entry " + lastIndex + ", all streams are lost");
+        OfflineTask.describeAssumedStart(output, survey);
+        final String missing = StreamSurvey.missing(survey);
+        if (missing != null) {
+            line(output, "missing", missing + "; the new cluster will lack them, so prefer even an older backup");
         }
         line(output, "writers", "all exactly-once writers are ended");
     }

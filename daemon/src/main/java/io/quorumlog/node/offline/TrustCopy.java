@@ -57,7 +57,7 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
     /** Returns the member whose directory was copied, or null if the directory is not a copy. */
     private NodeIdentity copiedMember() {
         try (OfflineDirectory directory = OfflineDirectory.open(dataDir)) {
-            final LogSurvey survey = LogSurvey.of(directory.files());
+            final LogSurvey survey = directory.survey(false);
             final Path repair = directory.pendingRepair();
             if (survey.damage() instanceof DamagedLogException) {
                 throw new StorageException(
@@ -79,6 +79,10 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             if (survey.isBlank() && !survey.isCopy()) {
                 throw new StorageException("data directory " + dataDir
                         + ": no leader had ever brought this member up to date, so it can't be trusted");
+            }
+            final String missing = StreamSurvey.missing(survey);
+            if (missing != null) {
+                throw OfflineTask.incomplete(missing);
             }
             return survey.isCopy() || directory.isCopy(survey)
                     ? survey.identity().asJoining()

@@ -201,7 +201,7 @@ final class SurvivorTest {
             follower.settle();
         }
 
-        assertContains("all streams are lost", survive(SETTING));
+        assertContains("missing           all streams, messages and consumer groups", survive(SETTING));
         final String complete = run(new Survivor(leaderDirectory, SETTING, CLUSTER_ID, InputStream.nullInputStream()));
         assertFalse(complete.contains("streams are lost"), complete);
     }
