@@ -9,7 +9,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** Encodes the payload of a {@link TableEntry} into a reused buffer. */
-final class TableEntryBuilder {
+public final class TableEntryBuilder {
     private static final int PUT_BITS = 8;
     private static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
 
@@ -57,7 +57,7 @@ final class TableEntryBuilder {
      * Adds a {@code PUT} of the row at the start of a buffer, and usually drops the previous one for its key. That changes
      * nothing, because an entry is applied as a whole.
      */
-    void put(final DirectBuffer row, final int keyLength, final int valueLength) {
+    public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
         final int effect = length;
         add(TableEntry.PUT, row, 0, keyLength, valueLength);
         setValue(row, keyLength, valueLength);
@@ -91,7 +91,7 @@ final class TableEntryBuilder {
     }
 
     /** Completes the payload, which may shorten it, and returns its buffer. Only {@link #clear} may change it afterwards. */
-    MutableDirectBuffer finish(final long lastClientIndex) {
+    public MutableDirectBuffer finish(final long lastClientIndex) {
         if (hasSuperseded) {
             hasSuperseded = false;
             removeSuperseded();
@@ -116,7 +116,7 @@ final class TableEntryBuilder {
         length = kept;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 }

@@ -72,7 +72,7 @@ public final class WriterRegistry {
             return null;
         }
         final WriterInfo info = info();
-        return info.id() == writer || info.isNamed() ? info : null;
+        return info.id() == writer || (info.isNamed() && !EndedWriters.isEnded(info.name())) ? info : null;
     }
 
     public @Nullable WriterInfo named(final String name) {

@@ -2,6 +2,7 @@ package io.quorumlog.node.offline;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.CheckpointEntry;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
@@ -11,6 +12,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
+import io.quorumlog.writer.EndedWriters;
 import io.quorumlog.writer.WriterRegistry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,16 +22,23 @@ public final class SurvivorBatch {
     /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
     static final long TERM_JUMP = 1_000_000;
 
-    static final int MAX_BYTES =
-            6 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
+    private static final int FIXED_BYTES =
+            7 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
+
+    static final int MAX_BYTES = FIXED_BYTES + PeerLimits.MAX_BATCH_BYTES;
 
     private SurvivorBatch() {}
 
     /** Raises the term and appends the batch. A blank member stays blank. */
     public static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
-        final boolean hasStreams = hasStreams(log);
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        while (table.isLoading()) {
+            table.onIteration();
+        }
+        final boolean hasStreams = table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
+        final DirectBuffer endedWriters = EndedWriters.effects(table, log.lastClientIndex());
         log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
-        log.reserveBatch(MAX_BYTES);
+        log.reserveBatch(FIXED_BYTES + (endedWriters == null ? 0 : endedWriters.capacity()));
         if (log.nextLevel() < Level.MEMBERSHIP) {
             appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
         }
@@ -47,6 +56,9 @@ public final class SurvivorBatch {
         } else if (log.checkpointStart() > 0) {
             appendNumber(log, RecordKind.CHECKPOINT, log.lastIndex() + 1, Long.BYTES, nowMs);
         }
+        if (endedWriters != null) {
+            log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, endedWriters, 0, endedWriters.capacity());
+        }
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
     }
@@ -58,17 +70,6 @@ public final class SurvivorBatch {
         final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
         final int length = CheckpointEntry.encode(checkpoint, log.checkpointStart(), log.baseIndex() + 1);
         log.appendEntry(RecordKind.CHECKPOINT, true, log.term(), nowMs, checkpoint, 0, length);
-    }
-
-    private static boolean hasStreams(final ReplicaLog log) {
-        if (log.nextLevel() < Level.STREAMS) {
-            return false;
-        }
-        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
-        while (table.isLoading()) {
-            table.onIteration();
-        }
-        return table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
     }
 
     private static void appendNumber(
