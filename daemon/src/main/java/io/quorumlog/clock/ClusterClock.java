@@ -4,6 +4,7 @@ import io.quorumlog.codec.peer.ClockReading;
 import io.quorumlog.replica.PeerTransport;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -39,6 +40,7 @@ public final class ClusterClock {
     private final PeerTransport transport;
     private final ClockReading message = new ClockReading();
     private ClockComparison comparison;
+    private IntPredicate isVoter = id -> true;
 
     private boolean hasBegun;
     private long nowNs;
@@ -83,6 +85,11 @@ public final class ClusterClock {
         this.transport = transport;
         peers = Arrays.stream(peerIds).mapToObj(Peer::new).toArray(Peer[]::new);
         comparison = new ClockComparison(peers.length);
+    }
+
+    /** Only voters can overrule this member's clock, because the time decides what expires. */
+    public void setVoters(final IntPredicate voters) {
+        isVoter = voters;
     }
 
     /** Follows a membership change. What is known about the members that stay is kept. */
@@ -273,7 +280,7 @@ public final class ClusterClock {
     private void settle(final boolean isLate) {
         comparison.clear();
         for (final Peer peer : peers) {
-            if (peer.isKnown) {
+            if (peer.isKnown && isVoter.test(peer.id)) {
                 comparison.add(peer.offsetMs);
             }
         }

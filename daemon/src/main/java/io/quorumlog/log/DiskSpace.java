@@ -15,4 +15,9 @@ public interface DiskSpace {
 
     /** Whether the disk is full and the log is using the space reserved for that case. */
     boolean isUsingReserve();
+
+    /** Whether the disk cannot take the log's next preallocations. */
+    default boolean isAboutToFill() {
+        return isUsingReserve();
+    }
 }

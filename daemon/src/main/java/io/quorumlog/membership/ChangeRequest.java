@@ -2,8 +2,7 @@ package io.quorumlog.membership;
 
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.MembersEntry.Member;
-import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +16,13 @@ public record ChangeRequest(int removedId, @Nullable Member added) {
     public static final int MAX_VOTERS = 9;
     public static final int MAX_LEARNERS = 2;
 
-    /** Returns why the request can never be applied to these members, or null if it can. */
+    /**
+     * Returns why the request cannot be applied to these members, or null if it can.
+     *
+     * @param reported by ID, what the leader and the connected nodes say about their own addresses
+     */
     @Nullable
-    String refusal(final MembersEntry current) {
+    String refusal(final MembersEntry current, final Map<Integer, NodeAddresses> reported) {
         final Member old = current.member(removedId);
         if (removedId != 0 && old == null && !current.removed().contains(removedId)) {
             return "member " + removedId + " is not in the cluster";
@@ -34,7 +37,11 @@ public record ChangeRequest(int removedId, @Nullable Member added) {
                     + " belonged to a member that was removed, and IDs are never reused: choose another";
         }
         final String reason = old == null ? null : replacementRefusal(current, old, added);
-        return reason != null ? reason : limitRefusal(applyTo(current), added);
+        if (reason != null) {
+            return reason;
+        }
+        final String wrongAddress = addressRefusal(current, added, reported);
+        return wrongAddress != null ? wrongAddress : limitRefusal(applyTo(current));
     }
 
     private static @Nullable String replacementRefusal(
@@ -60,18 +67,40 @@ public record ChangeRequest(int removedId, @Nullable Member added) {
                 .orElse(null);
     }
 
-    private static @Nullable String limitRefusal(final MembersEntry next, final Member added) {
-        if (isSame(added.peerAddress(), added.clientAddress())) {
+    /** What a node says about itself overrides the log, in which members may have each other's addresses. */
+    private static @Nullable String addressRefusal(
+            final MembersEntry current, final Member added, final Map<Integer, NodeAddresses> reported) {
+        if (NodeAddresses.isSame(added.peerAddress(), added.clientAddress())) {
             return "the peer address and the client address must differ";
         }
-        for (final Member other : next.members()) {
-            final boolean isShared = Stream.of(other.peerAddress(), other.clientAddress())
-                    .anyMatch(each -> isSame(each, added.peerAddress()) || isSame(each, added.clientAddress()));
+        final NodeAddresses wanted = NodeAddresses.of(added);
+        final NodeAddresses own = reported.get(added.id());
+        final boolean isConfirmed = own != null && own.matches(wanted);
+        for (final Member other : current.members()) {
+            final NodeAddresses theirs = reported.get(other.id());
+            final boolean isShared = (theirs != null && theirs.overlaps(wanted))
+                    || (!isConfirmed && NodeAddresses.of(other).overlaps(wanted));
             if (other.id() != added.id() && isShared) {
                 return "member " + other.id() + " already has that address: choose another, or first REMOVE "
                         + other.id();
             }
         }
+        if (own == null || isConfirmed) {
+            return null;
+        }
+        // Clients are sent to a voter at once, so its new addresses must be exact.
+        final Member existing = current.member(added.id());
+        final boolean movesVoter = existing != null
+                && !existing.isLearner()
+                && !NodeAddresses.of(existing).matches(wanted);
+        return !movesVoter && own.mayBeAliasOf(wanted)
+                ? null
+                : "member " + added.id() + " is running with the addresses " + own + ", not " + wanted
+                        + ": a new member needs a new ID; to move this one, first restart it with its new addresses in"
+                        + " the cluster setting";
+    }
+
+    private static @Nullable String limitRefusal(final MembersEntry next) {
         if (next.members().stream().filter(Member::isLearner).count() > MAX_LEARNERS) {
             return "at most " + MAX_LEARNERS + " members can catch up at a time: wait until one votes, or REMOVE it";
         }
@@ -82,14 +111,6 @@ public record ChangeRequest(int removedId, @Nullable Member added) {
         return next.members().size() + next.removed().size() > MembersEntry.MAX_REMOVED
                 ? "a cluster can use at most " + MembersEntry.MAX_REMOVED + " member IDs in its lifetime"
                 : null;
-    }
-
-    private static boolean isSame(final String one, final String other) {
-        return canonical(one).equals(canonical(other));
-    }
-
-    private static String canonical(final String address) {
-        return address.toLowerCase(Locale.ROOT).replace(".:", ":");
     }
 
     /** Returns the members after the request. A member that is replaced stays until its successor votes. */

@@ -7,6 +7,9 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,8 @@ public final class MembershipChanges {
     private final Raft raft;
     private final PeerDirectory directory;
     private final IntSupplier maxPeers;
+    private final IntPredicate lacksSpace;
+    private final Map<Integer, NodeAddresses> reported = new TreeMap<>();
     private final long heartbeatNs;
     private final long electionTimeoutNs;
 
@@ -34,6 +39,7 @@ public final class MembershipChanges {
             final Raft raft,
             final PeerDirectory directory,
             final IntSupplier maxPeers,
+            final IntPredicate lacksSpace,
             final long heartbeatNs,
             final long electionTimeoutNs,
             final long nowNs) {
@@ -45,6 +51,25 @@ public final class MembershipChanges {
         this.electionTimeoutNs = electionTimeoutNs;
         nextStepNs = nowNs;
         nextTransferNs = nowNs;
+        this.lacksSpace = lacksSpace;
+        reported.put(self, directory.ownAddresses());
+    }
+
+    /** Notes a node's addresses from its handshake; null once it is disconnected, or if its version sends none. */
+    public void onAddresses(final int member, final @Nullable NodeAddresses addresses) {
+        reported.compute(member, (id, old) -> addresses);
+    }
+
+    /** Why this leader will not promote a learner, in the words of STATUS; empty if it only has to catch up. */
+    public String promotionObstacle(final Member member) {
+        if (!member.isLearner() || raft.role() != RoleKind.LEADER) {
+            return "";
+        }
+        final NodeAddresses own = reported.get(member.id());
+        if (own != null && !own.mayBeAliasOf(NodeAddresses.of(member))) {
+            return "addresses";
+        }
+        return lacksSpace.test(member.id()) ? "disk" : "";
     }
 
     /** Tries to carry out a request. The caller checks that this member leads, and the feature level. */
@@ -56,7 +81,7 @@ public final class MembershipChanges {
                     "the leader's cluster setting lacks a valid address for each of the members " + membership
                             + ": correct it and restart the leader");
         }
-        final String refusal = request.refusal(current);
+        final String refusal = request.refusal(current, reported);
         if (refusal != null) {
             return new ChangeResult.Refused(refusal);
         }
@@ -141,7 +166,9 @@ public final class MembershipChanges {
 
     private @Nullable MembersEntry nextStep(final MembersEntry current, final Member member) {
         if (member.isLearner()) {
-            return raft.isUpToDate(member.id()) ? current.with(member.promoted()) : null;
+            return raft.isUpToDate(member.id()) && promotionObstacle(member).isEmpty()
+                    ? current.with(member.promoted())
+                    : null;
         }
         return member.replaces() != 0 && raft.isUpToDate(member.id()) ? current.without(member.replaces()) : null;
     }

@@ -27,6 +27,7 @@ public final class PeerDirectory {
     private Membership members;
     private int[] peerIds;
     private int version;
+    private boolean usesOnlySetting;
 
     /** Starts with the {@code cluster} setting. */
     public PeerDirectory(final int self, final Membership configured, final List<Member> configuredAddresses) {
@@ -83,6 +84,29 @@ public final class PeerDirectory {
                 .distinct()
                 .sorted()
                 .toArray();
+    }
+
+    /**
+     * Called at startup, after {@link #onLog}. A node that is blank, or is not at its address in the log, may be a copy
+     * on another machine. Until {@link #onLeader}, it uses only the addresses in its setting, so that it neither takes
+     * the original's place nor sends clients to the original's cluster.
+     */
+    public void onStart(final boolean isBlank) {
+        final Member own = memberOf(members, self);
+        usesOnlySetting = members.isChanged()
+                && (isBlank || own == null || !ownAddresses().matches(NodeAddresses.of(own)));
+    }
+
+    /** A leader has contacted this node, or this node leads. */
+    public void onLeader() {
+        if (usesOnlySetting) {
+            usesOnlySetting = false;
+            version++;
+        }
+    }
+
+    public NodeAddresses ownAddresses() {
+        return NodeAddresses.of(Objects.requireNonNull(configuredMember(self)));
     }
 
     /** Changes whenever any answer of this class may have changed. */
@@ -147,6 +171,10 @@ public final class PeerDirectory {
 
     /** A node's addresses and role, from the newest membership that names it or else from the setting; null if unknown. */
     public @Nullable Member member(final int id) {
+        return usesOnlySetting ? configuredMember(id) : newestMember(id);
+    }
+
+    private @Nullable Member newestMember(final int id) {
         final Member newest = memberOf(members, id);
         final Member known = newest != null ? newest : memberOf(settled, id);
         return known != null ? known : configuredMember(id);
@@ -168,7 +196,16 @@ public final class PeerDirectory {
 
     /** A node's peer addresses: the log's, and the setting's if that differs, as it does after a whole cluster has moved. */
     public List<String> peerAddresses(final int id) {
-        return Stream.of(member(id), configuredMember(id))
+        return peerAddressesOf(member(id), configuredMember(id));
+    }
+
+    /** The peer addresses whose hosts a node's certificate may name, including any that this node does not dial yet. */
+    public List<String> admittedAddresses(final int id) {
+        return peerAddressesOf(newestMember(id), configuredMember(id));
+    }
+
+    private static List<String> peerAddressesOf(final @Nullable Member first, final @Nullable Member second) {
+        return Stream.of(first, second)
                 .filter(Objects::nonNull)
                 .map(Member::peerAddress)
                 .distinct()

@@ -25,6 +25,9 @@ final class BlankState {
     /** By slot, what the other members report. The handshake sets a flag; replies can only clear it. */
     private final boolean[] others;
 
+    /** By slot, for members that are not connected. */
+    private final ProbeResult[] probes = new ProbeResult[MemberSlots.CAPACITY];
+
     /** Never changes back to true. */
     private boolean blank;
     /** True if any member is known to have a log, which forbids bootstrapping. Matters only while blank. */
@@ -74,6 +77,27 @@ final class BlankState {
 
     void onHandshake(final int slot, final boolean isBlank) {
         others[slot] = isBlank;
+        probes[slot] = ProbeResult.NO_CLUSTER;
+    }
+
+    /** A cluster does not cease to exist when its member stops, so only a connection takes back that result. */
+    void onProbe(final int slot, final ProbeResult result) {
+        if (probes[slot] != ProbeResult.HAS_CLUSTER) {
+            probes[slot] = result;
+        }
+    }
+
+    private boolean hasProbe(final ProbeResult wanted) {
+        for (final ProbeResult result : probes) {
+            if (result == wanted) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean knowsOfLog() {
+        return logExists || hasProbe(ProbeResult.HAS_CLUSTER);
     }
 
     /** Within one connection, a member can leave the blank state but cannot enter it. */
@@ -108,7 +132,7 @@ final class BlankState {
 
     /** Only a blank member that knows of no log may vote for a candidate that wants to bootstrap a cluster. */
     boolean allowsVoteFor(final VoteRequest request) {
-        return !isBootstrap(request) || (blank && !logExists);
+        return !isBootstrap(request) || (blank && !knowsOfLog());
     }
 
     /** A blank candidate that has a log is not bootstrapping. It needs all votes, so any member may vote for it. */
@@ -145,9 +169,10 @@ final class BlankState {
         return needsAllVotes() ? connections.areAllUp() && !log.hasLostEntries() : mayBootstrap(nowNs);
     }
 
-    /** Bootstrapping requires that no log is known, and that all members are connected or the wait has expired. */
+    /** Bootstrapping requires that no member knows of a log. Only unreachable ones are passed over, after a wait. */
     private boolean mayBootstrap(final long nowNs) {
-        return !logExists
+        return !knowsOfLog()
+                && !hasProbe(ProbeResult.UNANSWERED)
                 && (connections.areAllUp()
                         || nowNs - startedNs >= RaftLimits.FOUNDING_TIMEOUTS * config.electionTimeoutNs());
     }

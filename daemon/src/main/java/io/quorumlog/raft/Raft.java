@@ -212,6 +212,13 @@ public final class Raft {
         }
     }
 
+    /** Reports what an attempt to connect to a member has shown. It can only keep this member from bootstrapping. */
+    public void onProbe(final int member, final ProbeResult result) {
+        if (membership.contains(member)) {
+            blankState.onProbe(members.slotOf(member), result);
+        }
+    }
+
     /** Reports that another member knows of a membership change. */
     public void onMembersChangedElsewhere() {
         blankState.onMembersChanged();

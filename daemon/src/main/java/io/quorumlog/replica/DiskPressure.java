@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.membership.PerMember;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>A member asks for space only when it has deleted all that it may. Its request counts only if it had the newest
  * {@code TRIM} by then. So a member that is slow to delete costs no more entries than a quick one.
+ *
+ * <p>Only members that vote can ask. A learner without enough space is not promoted, because it would then ask.
  */
 final class DiskPressure {
     /** A disk is nearly full with less than this share free, and less than {@link #NEARLY_FULL_BYTES}. */
@@ -30,20 +33,28 @@ final class DiskPressure {
 
     /** A follower's last report, with the match index at which it asked for space because of either setting. */
     private static final class Report {
-        long belowFreeBytesAt;
-        long overSizeLimitAt;
+        long belowFreeBytesAt = NO_REQUEST;
+        long overSizeLimitAt = NO_REQUEST;
         boolean isNearlyFull;
+        boolean lacksSpace;
     }
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
     private final DiskSpace disk;
+    private final PeerDirectory directory;
     private final PerMember<Report> reports = new PerMember<>(id -> new Report());
     private Retained limits = Retained.ALL;
     private long stepNs;
     private int newestFileAtStep;
 
-    DiskPressure(final ReplicaConfig config, final ReplicaLog log, final DiskSpace disk, final long nowNs) {
+    DiskPressure(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final DiskSpace disk,
+            final PeerDirectory directory,
+            final long nowNs) {
+        this.directory = directory;
         this.config = config;
         this.log = log;
         this.disk = disk;
@@ -95,22 +106,43 @@ final class DiskPressure {
 
     /** Tells the leader about this member's disk. */
     void report(final AppendReply reply) {
-        reply.diskShort(isBelowFreeBytes() && !log.isTrimPending())
-                .overSizeLimit(isOverSizeLimit() && !log.isTrimPending())
-                .diskNearlyFull(isNearlyFull());
+        // A leader of version 0.3 acts on the first three flags whoever sends them.
+        final boolean votes = votes(config.memberId(), reply);
+        reply.diskShort(votes && isBelowFreeBytes() && !log.isTrimPending())
+                .overSizeLimit(votes && isOverSizeLimit() && !log.isTrimPending())
+                .diskNearlyFull(votes && isNearlyFull())
+                .lacksSpace(!votes && (isBelowFreeBytes() || isOverSizeLimit() || disk.isAboutToFill()));
+    }
+
+    private boolean votes(final int member, final AppendReply reply) {
+        return directory.members().isVoter(member) && !reply.isBlank();
     }
 
     // All disks, as a leader knows them.
 
     void onReply(final int member, final AppendReply reply) {
         final Report report = reports.of(member);
-        report.belowFreeBytesAt = reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
-        report.overSizeLimitAt = reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
-        report.isNearlyFull = reply.isDiskNearlyFull();
+        final boolean votes = votes(member, reply);
+        report.belowFreeBytesAt = votes && reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
+        report.overSizeLimitAt = votes && reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
+        report.isNearlyFull = votes && reply.isDiskNearlyFull();
+        report.lacksSpace = !votes && (reply.lacksSpace() || reply.isDiskShort() || reply.isOverSizeLimit());
     }
 
-    void forgetReport(final int member) {
-        reports.remove(member);
+    /** A lack of space is remembered until the member is back, because a full disk stops its node. */
+    void onConnection(final int member, final boolean up) {
+        if (up || !lacksSpace(member)) {
+            reports.remove(member);
+        }
+    }
+
+    void onMembership() {
+        reports.removeIf((id, report) -> !directory.members().contains(id));
+    }
+
+    /** Whether a member without a vote has reported that its disk is too small for the log. */
+    boolean lacksSpace(final int member) {
+        return reports.of(member).lacksSpace;
     }
 
     /** Only a leader receives reports, so those of an earlier term of office are stale. */

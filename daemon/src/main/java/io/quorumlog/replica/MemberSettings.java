@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.membership.NodeAddresses;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.Map;
 
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param isNewCluster as {@link KnownPeers#isNewCluster()}
  * @param haveMembersChanged whether it knows of a membership change
  * @param retention by member ID: its own retention settings, unless its version has none, and those it has learned
+ * @param addresses null if it does not say
  */
 public record MemberSettings(
         boolean blank,
@@ -21,4 +23,17 @@ public record MemberSettings(
         int supports,
         boolean isNewCluster,
         Map<Integer, Retained> retention,
-        boolean haveMembersChanged) {}
+        boolean haveMembersChanged,
+        NodeAddresses addresses) {
+    /** The settings of a member whose version does not report its addresses. */
+    public MemberSettings(
+            final boolean blank,
+            final long electionTimeoutNs,
+            final int speaks,
+            final int supports,
+            final boolean isNewCluster,
+            final Map<Integer, Retained> retention,
+            final boolean haveMembersChanged) {
+        this(blank, electionTimeoutNs, speaks, supports, isNewCluster, retention, haveMembersChanged, null);
+    }
+}

@@ -36,6 +36,7 @@ final class MembershipTracker {
         this.transport = transport;
         logged = log.membership();
         readLog();
+        directory.onStart(log.isBlank());
     }
 
     private void readLog() {

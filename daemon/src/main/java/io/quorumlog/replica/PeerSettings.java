@@ -95,6 +95,10 @@ final class PeerSettings {
         return version;
     }
 
+    PeerDirectory directory() {
+        return directory;
+    }
+
     boolean isNewCluster() {
         return isNewCluster;
     }

@@ -19,6 +19,7 @@ import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
 import io.quorumlog.raft.ElectionTimeouts;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
@@ -154,10 +155,12 @@ public final class Replica implements ReplicaPort {
                 raft,
                 directory,
                 surroundings::maxPeers,
+                retention.disks()::lacksSpace,
                 config.heartbeatNs(),
                 config.electionTimeoutNs(),
                 nowNs);
-        status = new ReplicaStatus(config, log, raft, directory, surroundings, levels, retention, trimmedFiles, nowNs);
+        status = new ReplicaStatus(
+                config, log, raft, directory, surroundings, levels, retention, trimmedFiles, membershipChanges, nowNs);
         table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
         log.listen(table);
         proposer = new Proposer(raft, log, table);
@@ -198,9 +201,13 @@ public final class Replica implements ReplicaPort {
     }
 
     private void followMembership() {
+        if (raft.leaderId() != Raft.NONE) {
+            directory.onLeader();
+        }
         if (membershipTracker.update()) {
             peers.onMembership();
             levels.onMembership();
+            retention.disks().onMembership();
             measures.onMembership(directory.members());
             if (!directory.members().equals(reportedMembers)) {
                 reportedMembers = directory.members();
@@ -327,11 +334,17 @@ public final class Replica implements ReplicaPort {
         trace.onGreeting(member, settings.blank(), settings.haveMembersChanged());
         levels.onGreeting(member, settings, nowNs);
         peers.onGreeting(member, settings);
+        membershipChanges.onAddresses(member, settings.addresses());
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());
         if (settings.haveMembersChanged()) {
             haveMembersChangedElsewhere = true;
             raft.onMembersChangedElsewhere();
         }
+    }
+
+    @Override
+    public void onProbe(final int member, final ProbeResult result) {
+        raft.onProbe(member, result);
     }
 
     @Override
@@ -351,7 +364,10 @@ public final class Replica implements ReplicaPort {
         trace.onConnection(member, up);
         events.onConnection(member, up);
         levels.onConnection(member, up);
-        retention.disks().forgetReport(member);
+        retention.disks().onConnection(member, up);
+        if (!up) {
+            membershipChanges.onAddresses(member, null);
+        }
         membershipTracker.onConnection(member, up);
         raft.onConnection(member, up);
     }
@@ -542,7 +558,8 @@ public final class Replica implements ReplicaPort {
                 Level.NEWEST,
                 peers.isNewCluster(),
                 peers.all(),
-                directory.members().isChanged());
+                directory.members().isChanged(),
+                directory.ownAddresses());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -29,6 +30,7 @@ final class ReplicaStatus {
     private final Levels levels;
     private final Retention retention;
     private final TrimmedFiles trimmedFiles;
+    private final MembershipChanges changes;
     private final long startedNs;
     private final EntryCursor firstEntry = new EntryCursor(0);
     private final LogRecord view = new LogRecord();
@@ -45,7 +47,9 @@ final class ReplicaStatus {
             final Levels levels,
             final Retention retention,
             final TrimmedFiles trimmedFiles,
+            final MembershipChanges changes,
             final long nowNs) {
+        this.changes = changes;
         this.config = config;
         this.log = log;
         this.raft = raft;
@@ -80,6 +84,7 @@ final class ReplicaStatus {
                 millisSince(raft.lastLeaderContactNs(), nowNs),
                 millisSince(startedNs, nowNs),
                 config.durability(),
+                TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs()),
                 clusterId(),
                 level(nowNs),
                 log.firstIndex(),
@@ -197,7 +202,8 @@ final class ReplicaStatus {
                     levels.speaks(id),
                     levels.supports(id),
                     surroundings.isEncrypted(id),
-                    known == null ? 0 : known.replaces()));
+                    known == null ? 0 : known.replaces(),
+                    known == null ? "" : changes.promotionObstacle(known)));
         }
         return List.copyOf(all);
     }

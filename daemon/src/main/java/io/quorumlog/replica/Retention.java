@@ -69,7 +69,7 @@ final class Retention {
         this.surroundings = surroundings;
         this.peers = peers;
         this.history = history;
-        disks = new DiskPressure(config, log, surroundings.diskSpace(), nowNs);
+        disks = new DiskPressure(config, log, surroundings.diskSpace(), peers.directory(), nowNs);
         expiry = new Expiry(log, nowNs);
         startedNs = nowNs;
         nextCheckNs = nowNs + EVERY_NS;

@@ -21,6 +21,7 @@ public record NodeStatus(
         long leaderContactMs,
         long uptimeMs,
         String durability,
+        long electionTimeoutMs,
         String clusterId,
         ClusterLevel level,
         long firstIndex,
@@ -122,6 +123,7 @@ public record NodeStatus(
      * @param supports the newest level of its version, whatever its {@code max-level} is
      * @param replaces the member that is removed once this one votes; 0 if there is none
      * @param encrypted whether the connection to it uses TLS
+     * @param promotionObstacle on a leader, why a learner will not be promoted: "disk" or "addresses"; otherwise empty
      */
     public record Member(
             int id,
@@ -134,7 +136,8 @@ public record NodeStatus(
             int speaks,
             int supports,
             boolean encrypted,
-            int replaces) {
+            int replaces,
+            String promotionObstacle) {
         public static final String LEARNER = "learner";
 
         public boolean isLearner() {

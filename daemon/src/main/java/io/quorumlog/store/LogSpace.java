@@ -419,7 +419,7 @@ public final class LogSpace {
         reservation = new Reservation(file, reservedEnd, nextReservedEnd, lengthenAt, Math.min(lengthenAt, nextAt));
     }
 
-    private long stepBytes() {
+    long stepBytes() {
         return StoreLayout.stepBytes(maxRecordBytes, reserve.isInUse() ? 0 : bytes(), free.diskBytes());
     }
 

@@ -179,7 +179,8 @@ class MetricsTextTest {
                         2,
                         2,
                         false,
-                        0))
+                        0,
+                        ""))
                 .toList();
         final NodeStatus status = new NodeStatus(
                 "1",
@@ -192,6 +193,7 @@ class MetricsTextTest {
                 0,
                 5,
                 "fsync",
+                300,
                 "",
                 new NodeStatus.ClusterLevel(2, 1, 2, 2, NodeStatus.UNKNOWN),
                 51,

@@ -11,6 +11,7 @@ import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.metrics.ReplicaFigures;
+import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.replica.ReplicaConfig.Retained;
@@ -26,6 +27,7 @@ import io.quorumlog.writer.Writers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -37,6 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * noted. The loop's thread, but for {@link #events}.
  */
 final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
+    final Map<Integer, ProbeResult> probes = new ConcurrentHashMap<>();
     static final long TERM = 7;
 
     /** {@code blank 2} (only if it is), {@code up 2}, {@code down 2}, and each message. */
@@ -495,6 +498,11 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     @Override
     public PeerDirectory directory() {
         return directory;
+    }
+
+    @Override
+    public void onProbe(final int member, final ProbeResult result) {
+        probes.put(member, result);
     }
 
     @Override

@@ -432,7 +432,7 @@ class TrimmedReplicaTest {
         final String raised = client.ask("LEVEL 2");
         assertEquals(":" + log.lastIndex(), raised);
         assertEquals(raised, client.ask("LEVEL 2"), "the entry that has raised it");
-        assertEquals("*2\r\n:2\r\n:5", client.ask("LEVEL"));
+        assertEquals("*2\r\n:2\r\n:6", client.ask("LEVEL"));
         assertEquals(":5", client.ask("TRIM 5"));
         client.ask("LEVEL 5");
         assertEquals("", status("level_rises_in_ms"));

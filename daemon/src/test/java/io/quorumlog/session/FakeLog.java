@@ -430,6 +430,7 @@ class FakeLog implements ReplicatedLog {
                 role == RoleKind.LEADER ? 0 : NodeStatus.NEVER,
                 5_000,
                 "fsync",
+                300,
                 clusterId,
                 new NodeStatus.ClusterLevel(level, 3, nextLevel, speaks[0], levelRisesInMs),
                 firstIndex(),
@@ -463,7 +464,8 @@ class FakeLog implements ReplicatedLog {
                 speaks[id - 1],
                 speaks[id - 1],
                 id == 3,
-                0);
+                0,
+                "");
     }
 
     @Override

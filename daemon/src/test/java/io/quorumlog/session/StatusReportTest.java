@@ -25,6 +25,7 @@ class StatusReportTest {
             level_rises_in_ms:82800000
             membership_index:0
             voters:3
+            election_timeout_ms:300
             """;
     private static final String LOG = """
             # Log

@@ -35,6 +35,7 @@ public final class AppendReply extends PeerMessage {
     private static final int DISK_SHORT = 4;
     private static final int DISK_NEARLY_FULL = 8;
     private static final int OVER_SIZE_LIMIT = 16;
+    private static final int LACKS_SPACE = 32;
 
     public AppendReply() {
         super(MessageKind.APPEND_REPLY, LENGTH);
@@ -130,6 +131,16 @@ public final class AppendReply extends PeerMessage {
 
     public AppendReply overSizeLimit(final boolean on) {
         flag(FLAGS_OFFSET, OVER_SIZE_LIMIT, on);
+        return this;
+    }
+
+    /** Whether the sender has no vote, and its disk is too small for the log. This never causes a trim. */
+    public boolean lacksSpace() {
+        return flag(FLAGS_OFFSET, LACKS_SPACE);
+    }
+
+    public AppendReply lacksSpace(final boolean on) {
+        flag(FLAGS_OFFSET, LACKS_SPACE, on);
         return this;
     }
 

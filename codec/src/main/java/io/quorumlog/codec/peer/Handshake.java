@@ -6,6 +6,9 @@ import static org.agrona.BitUtil.SIZE_OF_LONG;
 import static org.agrona.BitUtil.SIZE_OF_SHORT;
 
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.text.Addresses;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -48,6 +51,9 @@ import org.agrona.MutableDirectBuffer;
  *
  * {@code supports} is the newest level of the sender's version, whatever its settings are. The list holds the retention
  * settings that the sender has learned from other members.
+ *
+ * <p>Version 0.3 ends there. Later versions add a length (2 B), and the sender's own peer address and client address in
+ * ASCII, separated by a space.
  */
 public final class Handshake extends PeerMessage {
     /** "QUORUMLG", as its little-endian bytes. */
@@ -74,15 +80,8 @@ public final class Handshake extends PeerMessage {
     /** Bytes of {@code supports}, {@code retainFreeBytes} and {@code count}. */
     private static final int EXTENSION_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_LONG;
 
-    /** Bytes of the longest handshake. */
-    public static final int MAX_LENGTH = LENGTH
-            + MAX_MEMBERS * SIZE_OF_SHORT
-            + 2 * SIZE_OF_SHORT
-            + SIZE_OF_LONG
-            + 2 * SIZE_OF_INT
-            + 2 * SIZE_OF_LONG
-            + EXTENSION_LENGTH
-            + MAX_PEERS * PEER_LENGTH;
+    /** Bytes of the longest handshake. No released version accepts more. */
+    public static final int MAX_LENGTH = 1024;
 
     /** Bytes of {@code speaks}, {@code level} and {@code membersIndex}. */
     private static final int LEVELS_LENGTH = 2 * SIZE_OF_SHORT + SIZE_OF_LONG;
@@ -300,7 +299,7 @@ public final class Handshake extends PeerMessage {
         return hasExtension() ? Math.max(0, longAt(extensionOffset() + SIZE_OF_SHORT)) : NOT_REPORTED;
     }
 
-    /** Sets the fields that version 0.2 lacks; after {@link #retention}. Only {@link #addPeer} may follow. */
+    /** Sets the fields that version 0.2 lacks; after {@link #retention}. Only peers and addresses may follow. */
     public Handshake extension(final int supports, final boolean newCluster, final long retainFreeBytes) {
         flag(FLAGS_OFFSET, NEW_CLUSTER, newCluster);
         shortAt(extensionOffset(), supports);
@@ -347,6 +346,30 @@ public final class Handshake extends PeerMessage {
 
     public long peerRetainFreeBytes(final int i) {
         return Math.max(NOT_REPORTED, longAt(peerOffset(i) + SIZE_OF_SHORT + 2 * SIZE_OF_LONG));
+    }
+
+    /** Sets the sender's own addresses, after the last {@link #addPeer}. They are left out if they do not fit. */
+    public Handshake addresses(final String peer, final String client) {
+        final byte[] text = (peer + " " + client).getBytes(StandardCharsets.US_ASCII);
+        final int start = peerOffset(peerCount()) + SIZE_OF_SHORT;
+        if (start + text.length <= MAX_LENGTH) {
+            shortAt(start - SIZE_OF_SHORT, text.length);
+            bytesAt(start, text);
+            frameLength(start + text.length);
+        }
+        return this;
+    }
+
+    /** The sender's peer address and client address; empty unless it reports two valid ones. */
+    public List<String> addresses() {
+        final int start = peerOffset(peerCount()) + SIZE_OF_SHORT;
+        if (frameLength() < start || frameLength() < start + shortAt(start - SIZE_OF_SHORT)) {
+            return List.of();
+        }
+        final List<String> words =
+                List.of(buffer().getStringWithoutLengthAscii(offset() + start, shortAt(start - SIZE_OF_SHORT))
+                        .split(" "));
+        return words.size() == 2 && words.stream().allMatch(Addresses::isValid) ? words : List.of();
     }
 
     private boolean hasExtension() {

@@ -126,6 +126,10 @@ public abstract sealed class PeerMessage
         target.putLong(offset + field, value, LITTLE_ENDIAN);
     }
 
+    final void bytesAt(final int field, final byte[] value) {
+        target.putBytes(offset + field, value);
+    }
+
     final void intAt(final int field, final int value) {
         target.putInt(offset + field, value, LITTLE_ENDIAN);
     }

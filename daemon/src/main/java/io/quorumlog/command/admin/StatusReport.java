@@ -103,6 +103,7 @@ final class StatusReport {
         key("level_rises_in_ms").append(known(status.level().risesInMs()));
         key("membership_index").append(status.membershipIndex());
         key("voters").append(status.voters());
+        key("election_timeout_ms").append(status.electionTimeoutMs());
     }
 
     private void log() {
@@ -155,6 +156,9 @@ final class StatusReport {
             }
             if (member.replaces() != 0) {
                 text.append(",replaces=").append(member.replaces());
+            }
+            if (!member.promotionObstacle().isEmpty()) {
+                text.append(",promotion_blocked=").append(member.promotionObstacle());
             }
             if (member.isLearner()) {
                 text.append(",role=").append(member.role());

@@ -176,7 +176,7 @@ public final class NetLimits {
     static final int MAX_PEERS = MembersEntry.MAX_MEMBERS + 1;
 
     /** Maximum size of a peer connection's first frame: a handshake, with room for future versions. */
-    public static final int MAX_HANDSHAKE_BYTES = 1024;
+    public static final int MAX_HANDSHAKE_BYTES = Handshake.MAX_LENGTH;
     /** Timeout for connecting to a peer, and separately for the peer handshake. */
     public static final long HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -16,6 +16,7 @@ import io.quorumlog.net.io.PeekedChannel;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsHandshaker;
 import io.quorumlog.net.io.Transport;
+import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.replica.MemberSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -48,6 +50,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     private final KeepAlive keepAlive = new KeepAlive();
     private PeerLink link;
     private Stage stage;
+    /** What the remote end of an outgoing connection has shown so far. */
+    private ProbeResult probe = ProbeResult.NO_CLUSTER;
     /** Whether the peer has been sent this member's cluster ID, which may become known only later. */
     private boolean hasNamedCluster;
     /** Upper half of the cluster ID that the peer reported. Both halves are 0 until it reports one. */
@@ -288,6 +292,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     }
 
     private void onConnected() {
+        probe = ProbeResult.UNANSWERED;
+        links.replica().onProbe(link.id(), probe);
         if (link.dialsTls()) {
             stage = Stage.TLS_HANDSHAKE;
             deadlineNs = nowNs + 2 * NetLimits.PEER_TLS_HANDSHAKE_NS; // the handshaker times out first
@@ -315,6 +321,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         if (result.transport() == null) {
             // A peer that is still starting has bound its port but does not answer. That is no reason for plaintext.
             if (!result.isTimeout()) {
+                probe = ProbeResult.NO_CLUSTER;
                 link.onTlsFailed();
             }
             close(result.failure());
@@ -420,12 +427,18 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         theirId = handshake.from();
         theirIncarnation = handshake.incarnation();
         if (isDialed) {
+            probe = PeerHandshake.hasCluster(handshake) ? ProbeResult.HAS_CLUSTER : ProbeResult.NO_CLUSTER;
             check(handshake);
             sendKeepAlive(nowNs);
             becomeUp();
             return;
         }
         if (links.peerHandshake().isProbe(handshake)) {
+            if (!PeerHandshake.hasCluster(handshake)) {
+                // This node may be dialing that member at another address.
+                sendHandshake(false);
+                writeAtOnce();
+            }
             throw new IOException("the members have not changed"); // Not worth logging.
         }
         sendHandshake(links.peerHandshake().isDuplicateProcess(theirId, handshake.incarnation()));
@@ -540,6 +553,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     @Override
     public void onFailure(final Exception reason) {
+        // A proxy without a server also closes the connection. But a node that does so after TLS may have removed this
+        // one.
+        if (probe == ProbeResult.UNANSWERED && (!isEncrypted() || reason instanceof SSLHandshakeException)) {
+            probe = ProbeResult.NO_CLUSTER;
+        }
         if (isDialed && stage != Stage.UP && reason instanceof SSLException) {
             // With TLS 1.3, the server rejects a certificate only after the client considers the handshake complete.
             link.onTlsFailed();
@@ -567,7 +585,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         if (wasUp) {
             link.onDown(this, reason, links.nowNs());
         } else if (isDialed) {
-            link.onAttemptFailed(reason, links.nowNs());
+            link.onAttemptFailed(reason, probe, links.nowNs());
         } else {
             links.onUnidentifiedClosed(this, reason);
         }

@@ -2,6 +2,7 @@ package io.quorumlog.net.peer;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.membership.NodeAddresses;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.replica.MemberSettings;
@@ -12,6 +13,7 @@ import io.quorumlog.status.Endpoint;
 import io.quorumlog.tls.CertificateNames;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -66,6 +68,9 @@ final class PeerHandshake {
                 handshake.addPeer(id, peer.bytes(), peer.ms(), peer.freeBytes());
             }
         });
+        if (own.addresses() != null) {
+            handshake.addresses(own.addresses().peer(), own.addresses().client());
+        }
         return handshake.frameLength();
     }
 
@@ -81,6 +86,7 @@ final class PeerHandshake {
             retention.put(
                     theirs.from(), new Retained(theirs.retainBytes(), theirs.retainMs(), theirs.retainFreeBytes()));
         }
+        final List<String> addresses = theirs.addresses();
         return new MemberSettings(
                 theirs.isBlank(),
                 TimeUnit.MILLISECONDS.toNanos(theirs.electionTimeoutMs()),
@@ -88,7 +94,8 @@ final class PeerHandshake {
                 theirs.supports(),
                 theirs.isNewCluster(),
                 retention,
-                theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX);
+                theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX,
+                addresses.isEmpty() ? null : new NodeAddresses(addresses.get(0), addresses.get(1)));
     }
 
     /**
@@ -210,7 +217,7 @@ final class PeerHandshake {
     }
 
     private Stream<String> hosts(final int member) {
-        return replica.directory().peerAddresses(member).stream()
+        return replica.directory().admittedAddresses(member).stream()
                 .map(address -> Endpoint.of(address).host());
     }
 
@@ -223,6 +230,11 @@ final class PeerHandshake {
         return replica.directory().isDynamic()
                 || theirs.isJoining()
                 || theirs.membersIndex() > PeerDirectory.FOUNDERS_INDEX;
+    }
+
+    /** Whether the sender has data of a cluster. */
+    static boolean hasCluster(final Handshake theirs) {
+        return !theirs.isBlank() || (theirs.clusterIdHigh() | theirs.clusterIdLow()) != 0;
     }
 
     /** Whether an incoming connection only checks for a membership change, and there is none. */

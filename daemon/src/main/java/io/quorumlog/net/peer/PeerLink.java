@@ -6,6 +6,7 @@ import io.quorumlog.net.io.NetLimits;
 import io.quorumlog.net.io.NetSettings;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.TlsMode;
+import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.replica.MemberSettings;
 import io.quorumlog.status.Endpoint;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class PeerLink {
      */
     private final LogRateLimiter reasons = new LogRateLimiter(2, TimeUnit.SECONDS.toNanos(30));
 
+    private final LogRateLimiter bootstrapDelays = new LogRateLimiter(2, TimeUnit.MINUTES.toNanos(1));
     private final OversizedEntryLogger sizes;
     private final SettingsMismatchLogger settings;
     /** Attempts try these in turn. Empty if no address is known. */
@@ -81,6 +83,7 @@ public final class PeerLink {
         attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
         this.sizes = new OversizedEntryLogger(id, own.maxEntryBytes());
         this.settings = new SettingsMismatchLogger(id, own);
+        links.replica().onProbe(id, ProbeResult.UNANSWERED);
     }
 
     int id() {
@@ -125,7 +128,9 @@ public final class PeerLink {
 
     /** Once members change, both sides dial, because either may not know the other yet. The lower ID goes first. */
     private long dialDelayNs() {
-        return isFirstDialer() ? 0 : isProbing() ? NetLimits.PROBE_PAUSE_NS : NetLimits.SECOND_DIALER_DELAY_NS;
+        // A node without data does not bootstrap before it has probed.
+        final boolean canWait = isProbing() && links.peerHandshake().isClusterKnown();
+        return isFirstDialer() ? 0 : canWait ? NetLimits.PROBE_PAUSE_NS : NetLimits.SECOND_DIALER_DELAY_NS;
     }
 
     /** Whether the connection being dialed uses TLS. */
@@ -157,11 +162,7 @@ public final class PeerLink {
                 attempt.close(attempt.timeoutReason());
             }
         } else if (!targets.isEmpty()) {
-            if (nowNs - nextAttemptNs >= 0
-                    && isProbing()
-                    && !links.peerHandshake().isClusterKnown()) {
-                nextAttemptNs = nowNs + dialDelayNs(); // A node without data waits to be dialed.
-            }
+
             if (!isResolving() && nowNs - nextAttemptNs >= 0) {
                 // A plaintext retry goes to the address at which TLS failed.
                 target = isPlainDue ? target : nextTarget();
@@ -207,7 +208,7 @@ public final class PeerLink {
 
     private void dial(final InetAddress[] addresses, final long nowNs) {
         if (addresses == null) {
-            onAttemptFailed(target.lookup().failure(), nowNs);
+            onAttemptFailed(target.lookup().failure(), ProbeResult.NO_CLUSTER, nowNs);
             return;
         }
         // A name may resolve to several machines or address families. Successive attempts rotate through them.
@@ -232,12 +233,25 @@ public final class PeerLink {
             } else if (channel != null) {
                 Sockets.closeQuietly(channel);
             }
-            onAttemptFailed(String.valueOf(e.getMessage()), nowNs);
+            onAttemptFailed(String.valueOf(e.getMessage()), ProbeResult.NO_CLUSTER, nowNs);
         }
     }
 
-    void onAttemptFailed(final String reason, final long nowNs) {
+    void onAttemptFailed(final String reason, final ProbeResult result, final long nowNs) {
         attempt = null;
+        links.replica().onProbe(id, result);
+        if (result != ProbeResult.NO_CLUSTER
+                && links.replica().term() == 0
+                && !links.replica().directory().isDynamic()
+                && bootstrapDelays.permits(nowNs)) {
+            LOG.info(
+                    "peer={} bootstrap=blocked address={} reason=\"{}\"",
+                    id,
+                    target.address(),
+                    result == ProbeResult.HAS_CLUSTER
+                            ? "the node there belongs to a cluster, so this empty node does not start another"
+                            : "the node there does not answer the handshake, and may belong to a cluster");
+        }
         if (isProbing()) {
             nextAttemptNs = nowNs + dialDelayNs();
             // Nothing else would tell an old member that the cluster was recreated from a survivor.

@@ -122,6 +122,7 @@ public final class PeerLinks implements PeerTransport {
     public void start(final ReplicaPort target, final ClusterClock clusterClock, final long now) {
         replica = target;
         clock = clusterClock;
+        clock.setVoters(id -> target.directory().members().isVoter(id));
         peerHandshake = new PeerHandshake(settings, this, target);
         nowNs = now;
         if (tlsHandshaker != null) {

@@ -53,6 +53,7 @@ class HttpEndpointsTest {
                 contactMs,
                 5,
                 "fsync",
+                300,
                 "",
                 null,
                 1,
@@ -69,7 +70,7 @@ class HttpEndpointsTest {
                 0,
                 0,
                 0,
-                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0)));
+                List.of(new NodeStatus.Member(1, "", "", role, true, 0, 0, 0, 0, false, 0, "")));
         final Figures figures = new Figures(
                 new ReplicaFigures(status, isBlank, isCaughtUp, new long[0], 0, new long[0], 0, 0, null, null, null),
                 null,

@@ -25,7 +25,10 @@ public final class MembershipChange {
     private static final long POLL_MS = 100;
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Another command has undone or overridden the change. */
+    /** A disk at its retention limit is low on space for a moment before each trim. */
+    private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The change will not finish by itself: another command has overridden it, or the new member is unfit. */
     public static final class CancelledException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -97,6 +100,7 @@ public final class MembershipChange {
     public MemberList await(Consumer<Progress> report, Runnable check) throws InterruptedException {
         Progress reported = null;
         long reportedNs = 0;
+        long unblockedNs = System.nanoTime();
         while (true) {
             check.run();
             MemberList members = members().orElse(null);
@@ -105,12 +109,15 @@ public final class MembershipChange {
             }
             Progress progress =
                     members == null ? new Progress(Stage.NO_LEADER, "waiting for a leader") : progress(members);
-            if (progress.stage() == Stage.CANCELLED) {
+            boolean isBlocked = progress.stage() == Stage.BLOCKED;
+            unblockedNs = isBlocked ? unblockedNs : System.nanoTime();
+            if (progress.stage() == Stage.CANCELLED || (isBlocked && System.nanoTime() - unblockedNs >= BLOCKED_NS)) {
                 throw new CancelledException(progress.text());
             }
-            if (reported == null
+            boolean isNews = reported == null
                     || reported.stage() != progress.stage()
-                    || (!reported.equals(progress) && System.nanoTime() - reportedNs >= REPORT_NS)) {
+                    || (!reported.equals(progress) && System.nanoTime() - reportedNs >= REPORT_NS);
+            if (isNews && !isBlocked) {
                 report.accept(progress);
                 reported = progress;
                 reportedNs = System.nanoTime();
@@ -172,6 +179,13 @@ public final class MembershipChange {
     }
 
     private Progress ofLearner(MemberList members, String member) {
+        String obstacle = members.field(joining, "promotion_blocked");
+        if (!obstacle.isEmpty()) {
+            return new Progress(
+                    Stage.BLOCKED,
+                    member + " stays a learner, because " + explain(obstacle, members) + ", or undo with remove "
+                            + joining);
+        }
         if (!members.field(joining, "connected").equals("yes")) {
             return new Progress(
                     Stage.NOT_CONNECTED,
@@ -187,6 +201,17 @@ public final class MembershipChange {
         return new Progress(
                 Stage.CATCHING_UP,
                 member + " is catching up: entry " + match + " of " + commit + " (" + percent + "%)");
+    }
+
+    private static String explain(String obstacle, MemberList members) {
+        long free = members.number("effective_retain_free_bytes");
+        return switch (obstacle) {
+            case "disk" ->
+                "its disk is too small for the log of " + members.number("log_bytes") + " bytes"
+                        + (free > 0 ? " plus retain-free-bytes=" + free : "") + ": give it more disk space";
+            case "addresses" -> "its own cluster setting gives it other addresses: repeat the command with those";
+            default -> "of its " + obstacle + ": see its log output";
+        };
     }
 
     private static Progress promoting(String member) {

@@ -10,6 +10,8 @@ public record Progress(Stage stage, String text) {
         NO_LEADER,
         NOT_CONNECTED,
         CATCHING_UP,
+        /** The leader will not promote the learner as it is. */
+        BLOCKED,
         PROMOTING,
         REMOVING,
         DONE,
