@@ -4,6 +4,7 @@ import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.codec.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeCalls implements AutoCloseable {
     static final long JUST_HEARD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Election timeouts for which a leader may work on a transfer or a membership change. That is not idle time. */
+    private static final int SILENT_TIMEOUTS = 6;
 
     private final LeaderFinder finder;
     private final CallTime callTime;
@@ -38,6 +42,10 @@ final class NodeCalls implements AutoCloseable {
             NodeConnection connection = pooledLeader(repeatable);
             if (connection == null) {
                 connection = finder.connectToLeader(time);
+            }
+            if (!repeatable) {
+                long timeoutMs = StatusText.number(connection.status(), "election_timeout_ms");
+                time.onMoved(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SILENT_TIMEOUTS * timeoutMs));
             }
             Reply reply;
             try {

@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /** The writers of a fake cluster. Guarded by the lock of its log. */
 final class FakeWriters {
-    static final Set<String> COMMANDS = Set.of("WRITER", "WRITEREND", "APPENDONCE", "APPENDIFONCE", "OUTCOME");
+    static final Set<String> COMMANDS =
+            Set.of("WRITER", "WRITERS", "WRITEREND", "APPENDONCE", "APPENDIFONCE", "OUTCOME");
 
     private static final class Row {
         final Map<Long, String> replies = new HashMap<>();
@@ -32,6 +33,9 @@ final class FakeWriters {
         String command = words.get(0);
         if (command.equals("WRITER")) {
             return register(words);
+        }
+        if (command.equals("WRITERS")) {
+            return words.size() > 1 ? "*0\r\n" : listNamed();
         }
         long id = Long.parseLong(words.get(1));
         if (command.equals("WRITEREND")) {
@@ -69,5 +73,12 @@ final class FakeWriters {
             byId.put(row.id, row);
         }
         return "*2\r\n:" + row.id + "\r\n:" + row.last + "\r\n";
+    }
+
+    private String listNamed() {
+        StringBuilder reply = new StringBuilder("*" + byName.size() + "\r\n");
+        byName.forEach((name, row) -> reply.append("*4\r\n:" + row.id + "\r\n$" + name.length() + "\r\n" + name
+                + "\r\n:" + row.last + "\r\n" + row.replies.getOrDefault(row.last, ":0\r\n")));
+        return reply.toString();
     }
 }

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,6 +60,7 @@ final class CommandRunner {
     private final boolean retryUncertain;
     private final boolean escaped;
     private final boolean isNamedWriter;
+    private final String writerName;
     private long lineNumber; // a named writer's sequence number
     private volatile Transaction transaction; // null outside multi
 
@@ -69,11 +71,16 @@ final class CommandRunner {
         this.retryUncertain = options.retryUncertain();
         this.escaped = options.escaped();
         this.isNamedWriter = options.writer() != null;
+        this.writerName = options.writer();
     }
 
     /** Whether appends take their line numbers as sequence numbers. */
     boolean isNamedWriter() {
         return isNamedWriter;
+    }
+
+    String writerName() {
+        return writerName;
     }
 
     /** The next command is from this line of the input. */
@@ -106,7 +113,7 @@ final class CommandRunner {
             case "xrange" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
             case "xrevrange" -> List.of("--raw", "--json");
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
-            case "status", "members", "streams", "groups", "consumers" -> List.of("--json");
+            case "status", "members", "streams", "groups", "consumers", "xpending" -> List.of("--json");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };
@@ -271,13 +278,29 @@ final class CommandRunner {
                 Command known = OF_STREAMS.get(command(words));
                 if (known == null) {
                     other(words, printer);
-                } else if (known.is(CommandFlag.LEADER_ONLY)) {
-                    printer.reply(changeStream(unescaped(words)));
                 } else {
-                    printer.reply(StreamReplies.checked(
-                            client.command(unescaped(words).toArray(new byte[0][]))));
+                    streamCommand(known, words, printer);
                 }
             }
+        }
+    }
+
+    /** Where a command is complete without its last word, an option there must not become a name. */
+    private void streamCommand(Command known, List<byte[]> typed, ReplyPrinter printer) {
+        String last = text(typed.get(typed.size() - 1));
+        boolean hasOption = known != Command.XADD && known.takes(typed.size() - 1) && Options.isOption(last);
+        if (hasOption && !options(command(typed)).contains(last)) {
+            throw new CommandFailure("nothing was sent: " + command(typed) + " does not take " + last
+                    + " after its arguments; if that is a name, use --escaped and write \\x2d" + last.substring(1));
+        }
+        List<byte[]> words = unescaped(hasOption ? typed.subList(0, typed.size() - 1) : typed);
+        Reply reply = known.is(CommandFlag.LEADER_ONLY)
+                ? changeStream(words)
+                : StreamReplies.checked(client.command(words.toArray(new byte[0][])));
+        if (known == Command.XPENDING) {
+            printer.as(hasOption ? Format.JSON : null).pending(reply);
+        } else {
+            printer.reply(reply);
         }
     }
 
@@ -415,28 +438,31 @@ final class CommandRunner {
         new TailCommand(client, printer, state, skips ? errors : null).run(start, stop);
     }
 
-    /** Lists all pages. */
     private void writers(ReplyPrinter printer) {
+        List<Reply> all = new ArrayList<>();
+        forEachWriter(client, writer -> all.add(new Reply.Array(writer)));
+        if (!all.isEmpty()) {
+            printer.hint("id\tname\tlast number\tlast index");
+        }
+        printer.reply(new Reply.Array(all));
+    }
+
+    /** Visits the ID, name, last number and last index of each writer, on all pages. */
+    static void forEachWriter(QuorumLogClient client, Consumer<List<Reply>> visitor) {
         long after = 0;
         while (true) {
-            List<String> request = after == 0 ? List.of("WRITERS") : List.of("WRITERS", Long.toString(after));
-            Reply reply = sent(request.stream()
-                    .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                    .toList());
+            Reply reply = after == 0 ? client.command("WRITERS") : client.command("WRITERS", Long.toString(after));
+            if (reply instanceof Reply.Failure failure) {
+                throw new CommandFailure(failure.text());
+            }
             if (reply instanceof Reply.Array page && page.values().isEmpty()) {
-                if (after == 0) {
-                    printer.reply(page);
-                }
                 return;
             }
             long last = lastWriterId(reply);
             if (last <= after) {
                 throw new CommandFailure("unexpected reply to WRITERS: expected writers with increasing IDs");
             }
-            if (after == 0) {
-                printer.hint("id\tname\tlast number\tlast index");
-            }
-            printer.reply(reply);
+            StreamReplies.array(reply, 1).forEach(writer -> visitor.accept(StreamReplies.array(writer, 4)));
             after = last;
         }
     }

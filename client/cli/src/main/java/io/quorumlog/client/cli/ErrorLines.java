@@ -20,7 +20,8 @@ final class ErrorLines {
         String oneLine =
                 PASSWORD.matcher(message.replace('\n', ' ').replace('\r', ' ')).replaceAll("***");
         try {
-            err.write(("client: " + oneLine + "\n").getBytes(StandardCharsets.UTF_8));
+            err.write(
+                    ("client: " + PayloadText.withoutLayoutControls(oneLine) + "\n").getBytes(StandardCharsets.UTF_8));
             err.flush();
         } catch (IOException e) {
             // the exit status says it too

@@ -6,6 +6,7 @@ import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.UncertainException;
+import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.server.Request;
 import java.io.IOException;
@@ -50,7 +51,6 @@ final class Filter {
     private final ErrorLines errors;
     private final BlockingQueue<Step> steps = new ArrayBlockingQueue<>(MOST_AHEAD);
     private volatile boolean ended;
-    private long skippedLines; // those that a named writer has finished in an earlier run
 
     /** What a line asked for. */
     private static final class Step {
@@ -86,10 +86,12 @@ final class Filter {
 
     /** @return whether every command succeeded. */
     boolean run(InputStream in) {
-        if (runner.isNamedWriter() && !resume()) {
+        LineInput lines = new LineInput(in);
+        long skipped = runner.isNamedWriter() ? resume(lines) : 0;
+        if (skipped < 0) {
             return false;
         }
-        Thread reader = new Thread(() -> readLines(new LineInput(in)), "quorumlog-input");
+        Thread reader = new Thread(() -> readLines(lines, skipped), "quorumlog-input");
         reader.setDaemon(true);
         reader.start();
         boolean all = true;
@@ -122,17 +124,34 @@ final class Filter {
         }
     }
 
-    private boolean resume() {
+    /** Skips the lines that an earlier run has finished. Returns their number, or -1 after an error. */
+    private long resume(LineInput lines) {
         try {
-            skippedLines = client.lastAppended();
-        } catch (QuorumLogException e) {
+            ImportPosition position = new ImportPosition(client, runner.writerName());
+            long skipped = 0;
+            byte[] lastPayload = null;
+            for (byte[] line; skipped < position.lines() && (line = lines.next()) != null; skipped++) {
+                List<byte[]> words = wordsOf(line);
+                if (words.size() > 1 && CommandRunner.command(words).startsWith("append")) {
+                    lastPayload = words.get(words.size() - 1);
+                }
+            }
+            position.check(skipped, lastPayload == null ? null : runner.payload(lastPayload));
+            if (skipped > 0) {
+                errors.line("resuming after line " + skipped);
+            }
+            return skipped;
+        } catch (QuorumLogException | CommandRunner.CommandFailure | StreamException e) {
             errors.line(CommandRunner.inWords(e));
-            return false;
+        } catch (IOException e) {
+            errors.line("can't read the input: " + e.getMessage());
         }
-        if (skippedLines > 0) {
-            errors.line("resuming after line " + skippedLines);
-        }
-        return true;
+        return -1;
+    }
+
+    /** An import could never get past a line that fails, so a blank payload is an entry there too. */
+    private List<byte[]> wordsOf(byte[] line) {
+        return runner.isEscaped() || runner.isNamedWriter() ? withBlankPayload(words(line), line) : words(line);
     }
 
     private boolean carryOut(Step step) throws InterruptedException {
@@ -195,15 +214,13 @@ final class Filter {
 
     // The reader's thread.
 
-    private void readLines(LineInput lines) {
-        long lineNumber = 0;
+    private void readLines(LineInput lines, long skipped) {
+        long lineNumber = skipped;
         Step last = null;
         try {
             for (byte[] line = lines.next(); line != null && !ended; line = lines.next()) {
-                if (++lineNumber <= skippedLines) {
-                    continue;
-                }
-                List<byte[]> words = runner.isEscaped() ? withBlankPayload(words(line), line) : words(line);
+                lineNumber++;
+                List<byte[]> words = wordsOf(line);
                 if (words.isEmpty() && line != LineInput.TOO_LONG) {
                     continue;
                 }

@@ -81,9 +81,10 @@ final class GlobalOrder {
                 client.last();
                 end = commitIndex(client.status());
             }
-            Map<String, String> status = client.status();
+            Map<String, String> status = clusterId.isEmpty() ? client.status() : Outage.outlast(client::status, stop);
             clusterId = sameCluster(clusterId, status.getOrDefault("cluster_id", ""));
-            int printed = print(page(from, PAGE, end == Long.MAX_VALUE ? StreamTail.BLOCK_MS : 0, true));
+            long blockMs = end == Long.MAX_VALUE ? StreamTail.BLOCK_MS : 0;
+            int printed = print(Outage.outlast(() -> page(from, PAGE, blockMs, true), stop));
             printer.flush();
             if (trimmedBefore > 0) {
                 from = Long.toString(TailCommand.skipGap(next(), trimmedBefore, skips));

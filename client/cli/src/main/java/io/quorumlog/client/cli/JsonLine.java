@@ -7,6 +7,8 @@ import io.quorumlog.client.json.JsonText;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,12 +68,39 @@ final class JsonLine {
                 json.writeNull();
             } else {
                 json.writeStartObject();
-                json.writeStringField("id", oldest.id().toString());
-                bytes(json, "consumer", oldest.consumer());
-                json.writeNumberField("idle_ms", oldest.idleMs());
-                json.writeNumberField("deliveries", oldest.deliveries());
+                pendingFields(json, oldest);
                 json.writeEndObject();
             }
+        });
+    }
+
+    static byte[] pending(GroupReader.Pending pending) {
+        return JsonText.object(json -> pendingFields(json, pending));
+    }
+
+    private static void pendingFields(JsonGenerator json, GroupReader.Pending pending) throws IOException {
+        json.writeStringField("id", pending.id().toString());
+        bytes(json, "consumer", pending.consumer());
+        json.writeNumberField("idle_ms", pending.idleMs());
+        json.writeNumberField("deliveries", pending.deliveries());
+    }
+
+    /** The reply to XPENDING without a range. */
+    static byte[] pendingSummary(List<Reply> parts) {
+        return JsonText.object(json -> {
+            json.writeNumberField("pending", StreamReplies.number(parts.get(0)));
+            json.writeStringField("first_id", parts.get(1) instanceof Reply.Bulk id ? id.text() : null);
+            json.writeStringField("last_id", parts.get(2) instanceof Reply.Bulk id ? id.text() : null);
+            json.writeArrayFieldStart("consumers");
+            for (Reply consumer : parts.get(3) instanceof Reply.Array all ? all.values() : List.<Reply>of()) {
+                List<Reply> pair = StreamReplies.array(consumer, 2);
+                json.writeStartObject();
+                bytes(json, "consumer", StreamReplies.bytes(pair.get(0)));
+                json.writeNumberField(
+                        "pending", CommandRunner.checkedNumber("pending", StreamReplies.bytes(pair.get(1))));
+                json.writeEndObject();
+            }
+            json.writeEndArray();
         });
     }
 

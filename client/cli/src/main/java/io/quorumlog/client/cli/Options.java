@@ -123,6 +123,10 @@ record Options(
         return raw ? Format.RAW : json ? Format.JSON : Format.PLAIN;
     }
 
+    static boolean isOption(String word) {
+        return word.startsWith("--") && spec().optionsMap().containsKey(word.split("=", 2)[0]);
+    }
+
     static Ends wrong(String reason) {
         return new Ends(reason + " (see --help)", 2);
     }
@@ -173,8 +177,8 @@ record Options(
         spec.addOption(OptionSpec.builder("--json")
                 .type(boolean.class)
                 .description(
-                        "print entries, messages, streams, groups, consumers, members and status as JSON, one object"
-                                + " per line; a payload that is not UTF-8 is printed as payload_base64")
+                        "print entries, messages, streams, groups, consumers, xpending, members and status as JSON,"
+                                + " one object per line; a payload that is not UTF-8 is printed as payload_base64")
                 .build());
         spec.addOption(OptionSpec.builder("--escaped")
                 .type(boolean.class)

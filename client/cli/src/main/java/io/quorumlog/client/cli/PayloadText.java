@@ -2,6 +2,8 @@ package io.quorumlog.client.cli;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /**
  * Payloads as text on one line, reversibly: well-formed UTF-8 stays as it is; a backslash is {@code \\}; line feed,
@@ -11,7 +13,20 @@ import java.nio.charset.StandardCharsets;
 final class PayloadText {
     private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
+    /** Line and paragraph separators, and the characters that change the direction of text. */
+    private static final Pattern LAYOUT_CONTROL =
+            Pattern.compile("[\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]");
+
     private PayloadText() {}
+
+    /** Escapes the characters with which a name could pose as another one, or as a further line. */
+    static String withoutLayoutControls(String text) {
+        return LAYOUT_CONTROL
+                .matcher(text)
+                .replaceAll(found -> HexFormat.of()
+                        .withPrefix("\\\\x")
+                        .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
+    }
 
     static byte[] escaped(byte[] payload) {
         if (isPlain(payload)) {

@@ -265,7 +265,8 @@ final class Prompt {
             setCtrlCIsSignal(terminal, false);
         }
         if (failure != null) {
-            output.line((wasStopped ? "stopped: " : "error: ") + CommandRunner.inWords(failure));
+            output.line((wasStopped ? "stopped: " : "error: ")
+                    + PayloadText.withoutLayoutControls(CommandRunner.inWords(failure)));
         }
         output.flush();
         return wasStopped;

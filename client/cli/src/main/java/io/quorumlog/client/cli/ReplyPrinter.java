@@ -6,6 +6,7 @@ import io.quorumlog.client.Member;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
+import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -91,7 +92,7 @@ final class ReplyPrinter {
             return;
         }
         if (format != Format.RAW) {
-            out.text(head(entry)).bytes(PayloadText.escaped(stream)).text(forPerson ? "  " : "\t");
+            out.text(head(entry)).text(escaped(stream)).text(forPerson ? "  " : "\t");
         }
         message(message);
     }
@@ -107,7 +108,12 @@ final class ReplyPrinter {
         } else {
             out.text(message.id().toString());
             for (int i = 0; i < fields.size(); i++) {
-                out.text(!forPerson ? "\t" : i % 2 == 0 ? "  " : "=").bytes(PayloadText.escaped(fields.get(i)));
+                out.text(!forPerson ? "\t" : i % 2 == 0 ? "  " : "=");
+                if (i % 2 == 0) {
+                    out.text(escaped(fields.get(i)));
+                } else {
+                    out.bytes(PayloadText.escaped(fields.get(i)));
+                }
             }
         }
         out.endLine();
@@ -172,6 +178,19 @@ final class ReplyPrinter {
             out.line(pad(name, 32) + pad(Long.toString(consumer.pending()), 9) + duration(consumer.idleMs()));
         } else {
             out.line(tabbed(name, consumer.pending(), consumer.idleMs()));
+        }
+    }
+
+    /** Either form of the reply to XPENDING. */
+    void pending(Reply reply) {
+        List<Reply> values = StreamReplies.array(reply, 0);
+        if (!isJson()) {
+            reply(reply);
+        } else if (!values.isEmpty() && values.get(0) instanceof Reply.Number) {
+            out.bytes(JsonLine.pendingSummary(StreamReplies.array(reply, 4))).endLine();
+        } else {
+            values.forEach(value ->
+                    out.bytes(JsonLine.pending(GroupReader.Pending.of(value))).endLine());
         }
     }
 
@@ -282,7 +301,7 @@ final class ReplyPrinter {
     }
 
     static String escaped(byte[] bytes) {
-        return new String(PayloadText.escaped(bytes), StandardCharsets.UTF_8);
+        return PayloadText.withoutLayoutControls(new String(PayloadText.escaped(bytes), StandardCharsets.UTF_8));
     }
 
     private static String pad(String text, int width) {

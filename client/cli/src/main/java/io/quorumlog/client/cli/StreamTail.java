@@ -46,8 +46,8 @@ final class StreamTail {
         MessageId end = null;
         while (end == null || end.isAfter(position)) {
             boolean stops = end == null && stop.getAsBoolean();
-            List<Message> page = stream.after(position, stops ? 1 : BLOCK_MS);
-            StreamInfo info = info();
+            List<Message> page = Outage.outlast(() -> stream.after(position, stops ? 1 : BLOCK_MS), stop);
+            StreamInfo info = Outage.outlast(this::info, stop);
             account(page, info);
             page.stream().filter(message -> message.id().isAfter(printAfter)).forEach(printer::message);
             printer.flush();

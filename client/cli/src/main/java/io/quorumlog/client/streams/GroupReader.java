@@ -27,7 +27,14 @@ public final class GroupReader {
 
     /** A pending message, which is idle since its last delivery. */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Pending(MessageId id, byte[] consumer, long idleMs, long deliveries) {}
+    public record Pending(MessageId id, byte[] consumer, long idleMs, long deliveries) {
+        /** Reads an element of the reply to XPENDING with a range. */
+        public static Pending of(Reply element) {
+            List<Reply> parts = array(element, 4);
+            return new Pending(
+                    StreamReplies.id(parts.get(0)), bytes(parts.get(1)), number(parts.get(2)), number(parts.get(3)));
+        }
+    }
 
     public GroupReader(QuorumLogClient client, byte[] stream) {
         this.client = client;
@@ -71,7 +78,6 @@ public final class GroupReader {
         if (isGone || array(reply, 0).isEmpty()) {
             return null;
         }
-        List<Reply> parts = array(array(reply, 1).get(0), 4);
-        return new Pending(id(parts.get(0)), bytes(parts.get(1)), number(parts.get(2)), number(parts.get(3)));
+        return Pending.of(array(reply, 1).get(0));
     }
 }

@@ -23,7 +23,7 @@ final class ClusterClient {
         Credentials credentials = Credentials.of(environment, saved, topology);
         QuorumLogClient.Builder builder = QuorumLogClient.builder()
                 .servers(topology.ids().stream().map(topology::clientAddress).collect(Collectors.joining(",")))
-                .timeout(TIMEOUT);
+                .idleTimeout(TIMEOUT);
         if (credentials.hasUser()) {
             builder.user(credentials.user(), credentials.password());
         } else if (!credentials.password().isEmpty()) {
