@@ -131,6 +131,8 @@ final class FaultPlan {
     // Levels, and what is kept of the log.
     /** What all members speak at first. */
     final int firstLevel;
+    /** The level of members that are not upgraded: that of release 0.1 or 0.3. */
+    final int olderLevel;
     /** Members are upgraded, and go back, when they start. */
     final boolean upgrades;
 
@@ -236,7 +238,9 @@ final class FaultPlan {
         // Streams need the newest level, which a cluster with old members often never reaches.
         final boolean mayBeOld = isFixed && (!WriterPlan.hasStreams(seed) || seed % 5 == 0);
         upgrades = mayBeOld && random.percent(30);
-        firstLevel = mayBeOld && random.percent(upgrades ? 50 : 20) ? Level.FIRST : Level.NEWEST;
+        // Not drawn, so that the other seeds keep their random numbers.
+        olderLevel = WriterPlan.hasWriters(seed) && seed % 3 == 0 ? Level.STREAMS : Level.FIRST;
+        firstLevel = mayBeOld && random.percent(upgrades ? 50 : 20) ? olderLevel : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
         final boolean trims = (upgrades || firstLevel > Level.FIRST) && random.percent(80);
@@ -309,6 +313,7 @@ final class FaultPlan {
         addIf(text, "torn", tornRecords ? 1 : 0);
         addIf(text, "failingFlushes", failingFlushPerMillion);
         addIf(text, "level", firstLevel);
+        addIf(text, "olderLevel", upgrades && olderLevel > Level.FIRST ? olderLevel : 0);
         addIf(text, "upgrades", upgrades ? 1 : 0);
         addIf(text, "raises", raises ? 1 : 0);
         addIf(text, "file", fileBytes);

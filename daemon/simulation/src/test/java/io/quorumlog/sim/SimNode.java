@@ -189,7 +189,7 @@ final class SimNode implements ReplicaEnvironment {
             timeouts = random.percent(50) ? 1 : simulation.plan().mostTimeouts;
         }
         if (simulation.plan().upgrades && !simulation.isHealed() && simulation.happens(Fault.OTHER_PROGRAM)) {
-            program = random.percent(40) ? Level.FIRST : Level.NEWEST;
+            program = random.percent(40) ? simulation.plan().olderLevel : Level.NEWEST;
         }
         if (program == Level.FIRST && simulation.plan().upgrades && isOldProgramRefused()) {
             return;
@@ -236,6 +236,7 @@ final class SimNode implements ReplicaEnvironment {
             }
             simulation.invariants().onRestart(id, log.commitWatermark());
             simulation.invariants().member(id).joining(config.membership().isJoining());
+            simulation.invariants().member(id).maxLevel(program);
             final SimRandom timeouts = random.split();
             replica = new Replica(
                     config,

@@ -65,6 +65,7 @@ public final class Invariants {
             new BeginIsWhole(committed),
             new TrimIsAgreed(committed),
             new LevelIsAgreed(committed),
+            new LevelNeedsCommand(committed),
             new BlankVotesAreInquired(founders.stream().map(this::member).toArray(ObservedMember[]::new)),
             new BlanknessEndsWhole(committed),
             new TimestampsNeverDecrease(),
