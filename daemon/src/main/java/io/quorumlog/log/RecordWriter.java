@@ -424,6 +424,16 @@ final class RecordWriter {
         onEvidenceWritten(flushedBefore);
     }
 
+    /**
+     * Version 0.1 reads only the headers and indexes of older files at startup, so it would miss an entry there that
+     * raises the level. Until that entry is committed and the format changes, the header's version makes it refuse the log.
+     */
+    private byte fileHeaderVersion() {
+        final boolean leavesFirstLevel =
+                state.level().value() == Level.FIRST && state.level().newest() > Level.FIRST;
+        return (byte) (leavesFirstLevel ? Level.RETENTION : Level.FIRST);
+    }
+
     /** Appends a metadata record whose payload is in {@code whole}, after the space left for the header. */
     private void appendMetadata(
             final byte kind,
@@ -448,6 +458,7 @@ final class RecordWriter {
         final byte version = switch (kind) {
             case RecordKind.CLUSTER -> ClusterIdentity.recordVersion(source, offset, length);
             case RecordKind.LEVEL -> FeatureLevel.recordVersion(source, offset);
+            case RecordKind.FILE_HEADER -> fileHeaderVersion();
             default -> (byte) Math.max(isInBatch ? Level.WRITERS : Level.FIRST, RecordKind.version(kind));
         };
         final short flags = isInBatch ? LogRecord.MORE : 0;
