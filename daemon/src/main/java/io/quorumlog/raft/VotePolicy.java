@@ -85,6 +85,12 @@ final class VotePolicy {
      */
     private void deferTo(final int candidate) {
         final Role role = raft.currentRole();
+        if (role instanceof Candidate) {
+            // Its timeout could otherwise expire while the rival flushes its vote, and split the next term too.
+            hasDeferred = true;
+            raft.resetElectionTimer();
+            return;
+        }
         if (!(role instanceof Follower || role instanceof PreCandidate)) {
             return;
         }
