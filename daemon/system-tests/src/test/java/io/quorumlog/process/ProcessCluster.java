@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * A cluster of real processes, ids 1 to n, each with a directory and ports of its own. Registered as an extension, a test
  * finds it stopped and empty; after the test all processes and files are gone, and when it failed, the last lines of each
- * node's output are printed.
+ * node's output are printed. The leader is stable, unless a test asks for {@link #withShortElectionTimeout}.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -63,6 +63,15 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
     /** @param size number of members, 1 to 9 */
     public ProcessCluster(final int size) {
         this.size = size;
+        settings.put("election-timeout-ms", Integer.toString(ElectionTimeout.STABLE_MS));
+    }
+
+    /**
+     * For tests that wait for an election timeout, as after a pause, a partition or the loss of a majority: nodes started
+     * from now on use the production default of 300 ms. Any stall of the machine can then cause an election.
+     */
+    public ProcessCluster withShortElectionTimeout() {
+        return setting("election-timeout-ms", ElectionTimeout.SHORT_MS);
     }
 
     /** For tests of load, memory or cryptography: the nodes run with exactly the JVM flags of {@code scripts/node}. */
