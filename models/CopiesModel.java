@@ -1,5 +1,3 @@
-package io.quorumlog.model;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -12,6 +10,8 @@ import java.util.TreeSet;
  * Three members whose disks may go back in time, one at a time. Members campaign, vote, ask each other, replicate and
  * commit in any order; votes arrive late. Looks for a leader that lacks what is committed, and for two entries
  * committed at one index.
+ *
+ * <p>Run it with {@code java models/CopiesModel.java}. It checks the rules, not their implementation.
  */
 final class CopiesModel {
     /** What {@code docs/internals/blank-members.md} demands of a member that runs on an older copy. */
@@ -31,6 +31,9 @@ final class CopiesModel {
     private static final int LAST_TERM = 40;
     private static final int STEPS = 600;
     private static final int NOBODY = -1;
+    private static final int WALKS = 10_000;
+    /** Shortly before one of the few walks that need {@link Rule#BLANK_LEADER_TAKES_A_NEW_TERM}. */
+    private static final long FIRST_NEW_TERM_WALK = 500_700;
 
     private enum Role {
         FOLLOWER,
@@ -113,6 +116,28 @@ final class CopiesModel {
         random = new SplittableRandom(walk);
         this.rules = rules;
         Arrays.setAll(members, i -> new Member());
+    }
+
+    /** Exits with status 1 unless the rules are safe together, and each of them is needed. */
+    public static void main(final String[] arguments) {
+        boolean isAsExpected = !findsViolation("with all rules", 0);
+        for (final Rule rule : Rule.values()) {
+            final long first = rule == Rule.BLANK_LEADER_TAKES_A_NEW_TERM ? FIRST_NEW_TERM_WALK : 0;
+            isAsExpected &= findsViolation("without " + rule, first, rule);
+        }
+        System.exit(isAsExpected ? 0 : 1);
+    }
+
+    private static boolean findsViolation(final String title, final long first, final Rule... leftOut) {
+        for (long number = first; number < first + WALKS; number++) {
+            final String violation = walk(number, leftOut);
+            if (violation != null) {
+                System.out.println(title + ": in walk " + number + ", " + violation);
+                return true;
+            }
+        }
+        System.out.println(title + ": no violation in " + WALKS + " walks");
+        return false;
     }
 
     /** Walks once. Returns what broke; null if nothing did. */
