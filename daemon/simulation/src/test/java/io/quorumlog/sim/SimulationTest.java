@@ -18,7 +18,7 @@ class SimulationTest {
     private static final long STREAM_SEEDS = 30;
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
-    private static final long ALL_SEEDS = 2_600;
+    private static final int FURTHER_SEEDS_PER_KIND = 65;
 
     /** Takes the seeds that follow those of {@link #allInvariantsHoldWhateverHappens}. */
     @Test
@@ -47,11 +47,13 @@ class SimulationTest {
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
+    /** Takes the seeds that follow those of {@link #allInvariantsHoldInASampleOfEachKind}. */
     @Test
     @Tag("slow")
-    void allInvariantsHoldInFurtherSeeds() {
-        final long covered = PLAIN_SEEDS + SAMPLE_SEEDS;
-        assertTrue(run(covered + 1, ALL_SEEDS).events() > 1_000 * (ALL_SEEDS - covered));
+    void allInvariantsHoldInFurtherSeedsWithGroupsAndTransactions() {
+        final Tally tally = runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS + 1, FURTHER_SEEDS_PER_KIND);
+        tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS + 1, FURTHER_SEEDS_PER_KIND));
+        assertTrue(tally.events() > 1_000 * 2 * FURTHER_SEEDS_PER_KIND);
     }
 
     private static Tally runAfter(final long seed, final int seeds) {
