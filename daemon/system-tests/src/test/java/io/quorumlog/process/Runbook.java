@@ -24,7 +24,9 @@ final class Runbook {
     private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.0\\.([1-9])(:5500)?(:6500)?");
     private static final Pattern SETTING = Pattern.compile("QUORUMLOG_([A-Z_]+)=(.*)");
     private static final String EXPORT = "export QUORUMLOG_SERVERS=";
-    /** The leader refuses a change while a stalled member makes it unsafe, and the manual says to repeat it. */
+    /** The only failure after which the manual says to wait and repeat the command. */
+    private static final Pattern BLANK_REFUSAL = Pattern.compile("member [0-9]+ is blank: ");
+
     private static final int ATTEMPTS = 5;
 
     private final ChangingCluster cluster;
@@ -130,13 +132,17 @@ final class Runbook {
         builder.environment()
                 .put("SCRIPTS", Version.ROOT.resolve("scripts").toAbsolutePath().toString());
         builder.environment().put("JAVA_OPTS", Version.QUICK_COMPILER);
-        for (int attempt = 0; attempt < attempts; attempt++) {
+        for (int attempt = 1; ; attempt++) {
             try (NodeProcess process = NodeProcess.start(output, builder)) {
                 if (process.awaitExit() == 0) {
                     return process.output();
                 }
+                if (attempt == attempts
+                        || !BLANK_REFUSAL.matcher(process.output()).find()) {
+                    throw new AssertionError(commands + " failed: " + process.output());
+                }
+                process.forgetOutput();
             }
         }
-        throw new AssertionError(commands + " failed: " + Files.readString(output));
     }
 }
