@@ -81,9 +81,12 @@ final class SettingsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"tr_TR.UTF-8, UTF-8", "C, US-ASCII", "ar_EG.UTF-8, UTF-8"})
-    void noLocaleChangesTheMessage(final String locale, final String ignored) throws Exception {
-        final Outcome outcome = run(Map.of("LC_ALL", locale, "LANG", locale), RIGHT + "--heartbeat-ms 70000");
+    @CsvSource({"tr, TR, UTF-8", "en, US, US-ASCII", "ar, EG, UTF-8"})
+    void noLocaleChangesTheMessage(final String language, final String country, final String charset) {
+        // Java ignores a locale in the environment unless the system has it installed.
+        final String options = Version.QUICK_COMPILER + " -Duser.language=" + language + " -Duser.country=" + country
+                + " -Dfile.encoding=" + charset;
+        final Outcome outcome = run(Map.of("JAVA_OPTS", options, "LC_ALL", "C"), RIGHT + "--heartbeat-ms 70000");
 
         assertEquals("quorumlog: heartbeat-ms=70000: must be a whole number from 1 to 60000", outcome.output.strip());
     }
