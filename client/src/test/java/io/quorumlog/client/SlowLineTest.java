@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -27,11 +28,6 @@ class SlowLineTest {
     private static final int PAYLOAD_BYTES = 4_000;
     private static final int COUNT = 300; // 2.4 s
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    /** The client allows for a line that becomes three times slower. */
-    private static final long STALL_MS = 3 * 1000L * PAYLOAD_BYTES / BYTES_PER_S;
-
-    private static final int MAX_TRIALS = 5;
 
     private final FakeNode node = new FakeNode();
     private final SlowLine line;
@@ -58,44 +54,14 @@ class SlowLineTest {
         return appends;
     }
 
-    /**
-     * A stall can make all appends in flight uncertain, whatever the client does. So a trial is repeated if it has missed
-     * a bound and has also measured a stall.
-     */
+    /** A stall can make all appends in flight uncertain, so {@link SendWindowTest} bounds their number. */
     @Test
     void appendsWhoseTimeIsUpWereNeverSent() throws Exception {
-        Trial trial = runTrial();
-        for (int i = 1; i < MAX_TRIALS && trial.hasStalled() && !trial.isWithinBounds(); i++) {
-            trial = runTrial();
-        }
-
-        assertTrue(trial.isWithinBounds(), trial::toString);
-    }
-
-    /** How the appends have ended. The gap is the longest time in which none of them did. */
-    private record Trial(long tookMs, long longestGapMs, long acknowledged, long uncertain) {
-        boolean hasStalled() {
-            return longestGapMs > STALL_MS;
-        }
-
-        boolean isWithinBounds() {
-            return tookMs < TIMEOUT.toMillis() + 1000
-                    && acknowledged > 0
-                    && acknowledged < COUNT
-                    && uncertain <= COUNT / 20;
-        }
-    }
-
-    private static Trial runTrial() throws Exception {
-        try (FakeNode fresh = new FakeNode();
-                SlowLine slow = new SlowLine(fresh.address(), BYTES_PER_S);
-                QuorumLogClient client = QuorumLogClient.builder()
-                        .servers(slow.address())
-                        .timeout(TIMEOUT)
-                        .build()) {
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(line.address())
+                .timeout(TIMEOUT)
+                .build()) {
             long startNs = System.nanoTime();
-            long lastNs = startNs;
-            long longestGapNs = 0;
             long acknowledged = 0;
             long uncertain = 0;
             for (CompletableFuture<Long> append : appendAll(client)) {
@@ -105,19 +71,56 @@ class SlowLineTest {
                 } catch (ExecutionException e) {
                     uncertain += e.getCause() instanceof UncertainException ? 1 : 0;
                 }
-                long nowNs = System.nanoTime();
-                longestGapNs = Math.max(longestGapNs, nowNs - lastNs);
-                lastNs = nowNs;
             }
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
 
-            assertTrue(fresh.log().size() >= acknowledged);
-            assertTrue(fresh.log().size() <= acknowledged + uncertain, "what was said to be unsent is not in the log");
-            return new Trial(
-                    TimeUnit.NANOSECONDS.toMillis(lastNs - startNs),
-                    TimeUnit.NANOSECONDS.toMillis(longestGapNs),
-                    acknowledged,
-                    uncertain);
+            assertTrue(tookMs < TIMEOUT.toMillis() + 1000, tookMs + " ms");
+            assertTrue(acknowledged > 0 && acknowledged < COUNT, acknowledged + " acknowledged");
+            assertTrue(node.log().size() >= acknowledged);
+            assertTrue(node.log().size() <= acknowledged + uncertain, "what was said to be unsent is not in the log");
         }
+    }
+
+    @Test
+    void noMoreThanTheWindowIsInFlight() {
+        long inFlight = inFlightAfterOneAnswer(Duration.ZERO);
+
+        assertTrue(inFlight <= SendWindow.LEAST_BYTES / PAYLOAD_BYTES + 1, inFlight + " in flight");
+    }
+
+    @Test
+    void appendThatWouldBeAnsweredTooLateIsNotPipelined() {
+        long inFlight = inFlightAfterOneAnswer(TIMEOUT.dividedBy(2));
+
+        assertTrue(inFlight <= 1, inFlight + " in flight");
+    }
+
+    /** Counts the later appends on a connection that answers only its first one. A stall can only lower the count. */
+    private long inFlightAfterOneAnswer(Duration delay) {
+        List<FakeNode.Session> senders = new CopyOnWriteArrayList<>();
+        node.script((words, session) -> {
+            if (!words.get(0).equals("APPEND")) {
+                return false;
+            }
+            senders.add(session);
+            if (senders.size() > 1) {
+                return true;
+            }
+            Thread.sleep(delay.toMillis());
+            return false;
+        });
+        try (QuorumLogClient client = QuorumLogClient.builder()
+                .servers(node.address())
+                .timeout(TIMEOUT)
+                .build()) {
+            awaitEnd(client.appendAsync(payload(0)));
+            appendAll(client).forEach(SlowLineTest::awaitEnd);
+        }
+        return senders.stream().skip(1).filter(senders.get(0)::equals).count();
+    }
+
+    private static void awaitEnd(CompletableFuture<Long> append) {
+        append.exceptionally(failure -> 0L).join();
     }
 
     @Test
