@@ -37,8 +37,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The tags that only -Pfull runs. faults: real faults of disks, networks and machines, some of which need root. -->
-    <excludedGroups>slow,faults</excludedGroups>
+    <!--
+      The tags that only -Pfull runs. faults: real faults of disks, networks and machines, some of which need root.
+      tools: quick tests that need more than a JDK and a shell, such as openssl, git or mount.
+    -->
+    <excludedGroups>slow,faults,tools</excludedGroups>
+    <!-- Tests use file names outside ASCII, and Java takes their encoding only from the locale. Any UTF-8 locale works. -->
+    <test.locale>C.UTF-8</test.locale>
     <skipTests>false</skipTests>
     <!-- One per core. With more, stalls cause unplanned elections and timeouts. -->
     <test.forks>2</test.forks>
@@ -64,6 +69,7 @@
     <!-- Test libraries -->
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.0</awaitility.version>
+    <bouncycastle.version>1.84</bouncycastle.version>
     <jackson-databind.version>3.2.3</jackson-databind.version>
     <jedis.version>8.0.2</jedis.version>
     <junit.version>6.1.3</junit.version>
@@ -262,6 +268,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -486,6 +497,9 @@
           <configuration>
             <argLine>${jvm.test.flags} -XX:TieredStopAtLevel=${test.jit.level} -XX:+UseSerialGC</argLine>
             <forkCount>${test.forks}</forkCount>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -506,6 +520,9 @@
             <!-- The optimizing compiler would only take processor time from the nodes. -->
             <argLine>${jvm.test.flags} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <forkCount>${test.forks}</forkCount>
+            <environmentVariables>
+              <LC_ALL>${test.locale}</LC_ALL>
+            </environmentVariables>
             <includes>
               <include>**/*IT.java</include>
             </includes>
@@ -637,6 +654,18 @@
       <id>full</id>
       <properties>
         <excludedGroups></excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Not every macOS has C.UTF-8. -->
+      <id>locale-macos</id>
+      <activation>
+        <os>
+          <family>mac</family>
+        </os>
+      </activation>
+      <properties>
+        <test.locale>en_US.UTF-8</test.locale>
       </properties>
     </profile>
     <profile>

@@ -14,4 +14,11 @@
   <artifactId>quorumlog-seeds</artifactId>
   <name>quorumlog seeds</name>
   <description>For tests: runs a check with many seeds, and draws its values; makes certificates.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+  </dependencies>
 </project>

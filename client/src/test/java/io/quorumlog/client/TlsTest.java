@@ -22,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,31 +212,15 @@ class TlsTest {
                 "presented a certificate that is not valid for 127.0.0.1");
 
         FakeNode late = node(expired(signer.make("old", "old", 0, TestCertificates.LOCAL)), false);
-        await().pollDelay(Duration.ofMillis(1100)) // openssl counts whole seconds
+        await().pollDelay(Duration.ofMillis(1100)) // a certificate counts whole seconds
                 .until(() -> true);
         assertRefused(late, trusting(), "presented a certificate that has expired");
     }
 
     /** Our own code refuses to show such a certificate. */
     private static SSLContext expired(TestCertificates.Pair own) throws Exception {
-        Path store = directory.resolve("expired.p12");
-        Process openssl = new ProcessBuilder(
-                        "openssl",
-                        "pkcs12",
-                        "-export",
-                        "-passout",
-                        "pass:x",
-                        "-in",
-                        own.cert().toString(),
-                        "-inkey",
-                        own.key().toString(),
-                        "-out",
-                        store.toString())
-                .inheritIO()
-                .start();
-        assertEquals(0, openssl.waitFor());
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(KeyStore.getInstance(store.toFile(), "x".toCharArray()), "x".toCharArray());
+        keys.init(own.keyStore("x".toCharArray()), "x".toCharArray());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(keys.getKeyManagers(), null, null);
         return context;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("tools")
 class PageCacheLimiterTest {
     private static final long FILE = StoreLayout.FILE_BYTES;
     private static final long KEPT = FILE / 2;

@@ -11,12 +11,14 @@ import java.util.List;
 import net.openhft.chronicle.core.OS;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link ClosedFiles} has the disk read of a file of which the page cache holds nothing. */
+@Tag("tools")
 class ReadAheadTest {
     private static final int PAYLOAD_BYTES = 1024;
     private static final int LOG_BYTES = 16 * StoreLayout.MIB;

@@ -3,12 +3,10 @@ package io.quorumlog.certificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A signer of certificates in a directory of a test's own, and what it has signed. All are valid for a day. */
@@ -16,15 +14,16 @@ public final class TestCertificates {
     /** For nodes on this machine. */
     public static final String LOCAL = "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1";
 
-    /** Without these two lines Python trusts nobody. */
-    private static final String CA_USAGE = "keyUsage=critical,keyCertSign,cRLSign";
-
-    private static final String ISSUER = "authorityKeyIdentifier=keyid";
-
-    private static final List<String> P_256 = List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes");
+    /** Python trusts no CA without the key usage. */
+    private static final String[] CA = {"basicConstraints=critical,CA:TRUE", "keyUsage=critical,keyCertSign,cRLSign"};
 
     /** A certificate and its key. */
-    public record Pair(Path cert, Path key) {}
+    public record Pair(Path cert, Path key) {
+        /** Returns both as a key store, without checking the certificate. */
+        public KeyStore keyStore(final char[] password) throws GeneralSecurityException, IOException {
+            return Credential.read(this).keyStore(password);
+        }
+    }
 
     private final Path directory;
 
@@ -34,25 +33,8 @@ public final class TestCertificates {
 
     /** Makes a signer. Its certificate is {@link #ca}. */
     public static TestCertificates in(final Path directory) {
-        try {
-            Files.createDirectories(directory);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
         final TestCertificates made = new TestCertificates(directory);
-        made.openssl(
-                "req",
-                "-x509",
-                "-days",
-                "2",
-                "-subj",
-                "/CN=signer",
-                "-addext",
-                CA_USAGE,
-                "-keyout",
-                "ca.key",
-                "-out",
-                "ca.crt");
+        Credential.selfSigned("signer", 2, CA).write(made.files("ca"));
         return made;
     }
 
@@ -78,52 +60,19 @@ public final class TestCertificates {
      * @param extensions lines as in openssl's files, such as {@code subjectAltName=DNS:node1}
      */
     public Pair make(final String file, final String commonName, final int days, final String... extensions) {
-        final Path lines = directory.resolve(file + ".ext");
-        try {
-            Files.writeString(lines, ISSUER + "\n" + String.join("\n", extensions) + "\n");
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        openssl("req", "-subj", "/CN=" + commonName, "-keyout", file + ".key", "-out", file + ".csr");
-        run(List.of(
-                "openssl",
-                "x509",
-                "-req",
-                "-in",
-                file + ".csr",
-                "-CA",
-                "ca.crt",
-                "-CAkey",
-                "ca.key",
-                "-CAcreateserial",
-                "-days",
-                Integer.toString(days),
-                "-extfile",
-                file + ".ext",
-                "-out",
-                file + ".crt"));
-        return new Pair(directory.resolve(file + ".crt"), directory.resolve(file + ".key"));
+        return signer().issue(commonName, days, extensions).write(files(file));
     }
 
     /** Makes an intermediate CA in a subdirectory, which this one signs. Its certificate is its {@link #ca}. */
     public TestCertificates intermediate(final String name, final int days) {
-        make(name, name, days, "basicConstraints=critical,CA:TRUE", CA_USAGE);
-        shell("mkdir -p %1$s && cp %1$s.crt %1$s/ca.crt && cp %1$s.key %1$s/ca.key".formatted(name));
-        return new TestCertificates(directory.resolve(name));
+        final TestCertificates made = new TestCertificates(directory.resolve(name));
+        Credential.read(make(name, name, days, CA)).write(made.files("ca"));
+        return made;
     }
 
     /** Signs a certificate of {@link #make} again, so that it is valid between two moments. */
     public Pair validBetween(final String file, final Instant from, final Instant to) {
-        final DateTimeFormatter format =
-                DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
-        // Before version 3.4, only "openssl ca" takes a time of day.
-        shell("""
-                : >index
-                printf '[ca]\\ndefault_ca=own\\n[own]\\ndatabase=index\\npolicy=any\\nserial=serial\\n[any]\\nCN=optional\\n' >ca.cnf
-                openssl ca -batch -notext -config ca.cnf -cert ca.crt -keyfile ca.key -md sha256 -outdir . -create_serial \\
-                    -startdate %2$s -enddate %3$s -extfile %1$s.ext -in %1$s.csr -out %1$s.crt
-                """.formatted(file, format.format(from), format.format(to)));
-        return new Pair(directory.resolve(file + ".crt"), directory.resolve(file + ".key"));
+        return signer().reissue(Credential.read(files(file)), from, to).write(files(file));
     }
 
     /** Runs shell commands in the directory. Each must succeed. */
@@ -131,11 +80,12 @@ public final class TestCertificates {
         run(List.of("sh", "-ec", commands));
     }
 
-    private void openssl(final String task, final String... options) {
-        final List<String> command = new ArrayList<>(List.of("openssl", task));
-        command.addAll(P_256);
-        command.addAll(List.of(options));
-        run(command);
+    private Credential signer() {
+        return Credential.read(files("ca"));
+    }
+
+    private Pair files(final String name) {
+        return new Pair(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
     }
 
     private void run(final List<String> command) {

@@ -1,2 +1,2 @@
-/** For tests: certificates and keys, made by openssl. */
+/** For tests: certificates and keys, made without external tools. */
 package io.quorumlog.certificates;

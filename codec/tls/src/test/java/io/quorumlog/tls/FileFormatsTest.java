@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.certificates.TestCertificates;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,7 +57,9 @@ final class FileFormatsTest {
                 "openssl genpkey -algorithm RSA-PSS -out key",
                 "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -outform der -out key"
             })
+    @Tag("tools")
     void keyIsServed(final String generate) throws IOException {
+        Files.writeString(directory.resolve("node.ext"), TestCertificates.LOCAL);
         ca.shell(generate + "\n" + SIGN);
 
         assertServes(open("cert", "key", "ca.crt"));
@@ -70,6 +74,7 @@ final class FileFormatsTest {
                 "openssl x509 -in node.crt -text -trustout -addtrust serverAuth -out cert; openssl ec -in node.key -text -out key",
                 "openssl x509 -in node.crt -outform der -out cert; cp node.key key"
             })
+    @Tag("tools")
     void otherFormOfTheSameFilesIsServed(final String convert) throws IOException {
         ca.shell(convert);
 
@@ -94,6 +99,7 @@ final class FileFormatsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"openssl genrsa -traditional -out key 2048", "openssl ecparam -genkey -name secp521r1 -out key"})
+    @Tag("tools")
     void keyOfAnotherTypeIsNotTheKey(final String generate) {
         ca.shell(generate);
 
@@ -116,6 +122,7 @@ final class FileFormatsTest {
                 "tls-cert | PKCS#7 | crl2pkcs7 -nocrl -certfile ca.crt -certfile node.crt",
                 "tls-ca | PKCS#7 | crl2pkcs7 -nocrl -certfile ca.crt -outform der"
             })
+    @Tag("tools")
     void messageNamesTheFormatAndACommandThatConvertsIt(final String setting, final String format, final String make)
             throws IOException {
         final String file = "it's a file";
@@ -151,6 +158,7 @@ final class FileFormatsTest {
                 "/ | utf8only | critical,DNS:app.svc | app.svc",
                 "/O=corp | utf8only | IP:10.0.0.1 | O=corp"
             })
+    @Tag("tools")
     void userNameIsTheMostSpecificCommonNameOrElseAnAlternativeName(
             final String subject, final String stringTypes, final String alternativeNames, final String expected)
             throws IOException {

@@ -193,6 +193,7 @@ final class ArchiveIT {
     }
 
     @Test
+    @Tag("tools")
     void certificatesAreMadeWithoutAClone() throws Exception {
         final Outcome help = run(List.of(home + "/bin/quorumlog-certificates", "--help"), Map.of());
         assertEquals(0, help.status());
@@ -293,6 +294,7 @@ final class ArchiveIT {
     }
 
     @Test
+    @Tag("tools")
     void unitIsAcceptedBySystemd() throws Exception {
         assumeTrue(
                 run(List.of("sh", "-c", "command -v systemd-analyze"), Map.of()).status() == 0, "systemd is missing");

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A clone as Git for Windows makes it, for WSL or a container to run. */
 @Timeout(60)
+@Tag("tools")
 final class CheckoutIT {
     @TempDir
     Path directory;

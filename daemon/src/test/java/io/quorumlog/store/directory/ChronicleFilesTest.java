@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class ChronicleFilesTest {
     }
 
     @Test
+    @Tag("tools")
     void oldFilesAreLetGoAsTheyAreRead() throws IOException, InterruptedException {
         PageCache.assumeVisible(directory);
         final int newest = 2 + (int) (PageCacheLimiter.KEPT_BYTES / StoreLayout.FILE_BYTES);

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk of 64 MiB that fills up. What goes wrong here ends the test's process with a signal. */
+@Tag("tools")
 class FullDiskTest {
     private static final int DISK_MIB = 64;
     private static final int PAYLOAD_BYTES = 10_000;

@@ -60,7 +60,8 @@ final class ForeignCertificatesIT {
     }
 
     private RespClient clientAs(final String subject) throws IOException {
-        ca.make("user", "unused", 1, "subjectAltName=critical,URI:spiffe://corp/app");
+        ca.user("user");
+        Files.writeString(directory.resolve("user.ext"), "subjectAltName=critical,URI:spiffe://corp/app");
         ca.shell("openssl req -new -key user.key -subj '" + subject
                 + "' | openssl x509 -req -CA ca.crt -CAkey ca.key -CAcreateserial -extfile user.ext -out user.crt");
         final TlsFiles files = new TlsFiles(directory.resolve("user.crt"), directory.resolve("user.key"), ca.ca());

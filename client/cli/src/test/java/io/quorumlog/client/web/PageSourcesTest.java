@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
 
 /** The page's own script: its types, its style, and what of it runs without a browser. */
+@Tag("tools")
 final class PageSourcesTest {
     private static final Path CHECKS = Path.of("src/web").toAbsolutePath();
     private static final long TIMEOUT_S = 120;
