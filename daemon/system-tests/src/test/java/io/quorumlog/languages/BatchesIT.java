@@ -85,10 +85,8 @@ final class BatchesIT {
             }
             """;
 
-    /** An unplanned election would fail a batch. */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(
-            3, nodes -> nodes.setting("election-timeout-ms", 5_000).startAll());
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUORUMLOG_CLIENT")

@@ -27,10 +27,8 @@ final class ConsumerCrashIT {
     private static final int SAVES_PER_RUN = 20;
     private static final Pattern POSITION = Pattern.compile("[0-9a-f]{32} [0-9]+( [0-9]+ [0-9]+)?\\s*");
 
-    /** An unplanned election would fail the append with which each program begins. */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(
-            3, nodes -> nodes.setting("election-timeout-ms", 5_000).startAll());
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     private ProcessCluster cluster;
 

@@ -56,9 +56,7 @@ final class GuardedLanguagesIT {
         context = new TlsFiles(null, null, certificates.ca()).context();
         final TestCertificates.Pair node = certificates.local("node");
         final Path users = writeUsers("test", "app");
-        // An unplanned election would fail the append with which each program begins.
-        CLUSTER.setting("election-timeout-ms", 5_000)
-                .setting("tls-cert", node.cert())
+        CLUSTER.setting("tls-cert", node.cert())
                 .setting("tls-key", node.key())
                 .setting("tls-clients", "only")
                 .setting("users", users)

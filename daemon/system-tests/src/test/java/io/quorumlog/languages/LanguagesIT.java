@@ -32,8 +32,7 @@ final class LanguagesIT {
     @BeforeAll
     static void startCluster() throws IOException {
         CLUSTER.open();
-        // An unplanned election would fail the append with which each program begins.
-        CLUSTER.setting("election-timeout-ms", 5_000).startAll();
+        CLUSTER.startAll();
     }
 
     @AfterAll

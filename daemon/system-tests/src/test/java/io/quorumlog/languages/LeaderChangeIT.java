@@ -26,8 +26,7 @@ final class LeaderChangeIT {
      * timeout, while a killed leader is replaced without waiting for one.
      */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(
-            3, nodes -> nodes.setting("election-timeout-ms", 3_000).startAll());
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     private ProcessCluster cluster;
 

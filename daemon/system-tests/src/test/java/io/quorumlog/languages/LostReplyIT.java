@@ -45,8 +45,7 @@ final class LostReplyIT {
     @BeforeAll
     static void startCluster() throws IOException {
         CLUSTER.open();
-        // An unplanned election could lose a second reply.
-        CLUSTER.setting("election-timeout-ms", 2_000).startAll();
+        CLUSTER.startAll();
         CLUSTER.awaitLevel(Level.WRITERS);
         for (int id = 1; id <= CLUSTER.size(); id++) {
             final int port = CLUSTER.clientPort(id);

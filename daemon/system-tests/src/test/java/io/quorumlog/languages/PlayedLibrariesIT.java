@@ -27,10 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PlayedLibrariesIT {
-    /** With the default election timeout, a stall on a busy machine would depose the leader that a test has chosen. */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(
-            3, nodes -> nodes.setting("election-timeout-ms", 2_000).startAll());
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     private ProcessCluster cluster;
     private int leader;

@@ -42,10 +42,8 @@ final class ScriptingLibrariesIT {
         }
     }
 
-    /** An unplanned election would fail the append with which each program begins. */
     @RegisterExtension
-    static final SharedCluster SHARED = new SharedCluster(
-            3, nodes -> nodes.setting("election-timeout-ms", 5_000).startAll());
+    static final SharedCluster SHARED = new SharedCluster(3);
 
     @ParameterizedTest
     @EnumSource

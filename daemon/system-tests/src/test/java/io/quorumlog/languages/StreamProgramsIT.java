@@ -43,7 +43,7 @@ final class StreamProgramsIT {
             """;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 3_000);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private final Map<GroupConsumer, RunningProgram> consumers = new EnumMap<>(GroupConsumer.class);
 

@@ -62,7 +62,7 @@ final class StreamsIT {
             """;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 3_000);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     @Test
     void everyAcknowledgedMessageIsThereOnceAndInOrder() throws IOException {

@@ -45,8 +45,7 @@ final class TrimmedLogIT {
     @BeforeAll
     static void startCluster() throws IOException {
         CLUSTER.open();
-        // An unplanned election would fail the append with which each program begins.
-        CLUSTER.setting("election-timeout-ms", 5_000).startAll();
+        CLUSTER.startAll();
         for (int id = 1; id <= CLUSTER.size(); id++) {
             final int port = CLUSTER.clientPort(id);
             PROXIES.add(new NodeProxy(

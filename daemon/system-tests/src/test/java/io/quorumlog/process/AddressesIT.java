@@ -42,7 +42,7 @@ final class AddressesIT {
         assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "there is no IPv6 here");
         final Set<String> expected =
                 Set.of(cluster.clientAddress(1), cluster.clientAddress(2), cluster.clientAddress(3));
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
+        cluster.startAll();
         long last = 0;
         for (final int leader : new int[] {1, 2}) {
             cluster.lead(leader);

@@ -19,15 +19,11 @@ final class BlankMemberIT {
     private static final int LARGE_BYTES = 1_500_000;
     private static final String REFUSES = "vote=refused";
 
-    /** For members that must time out. While entries are appended, an election would change the logs. */
-    private static final int SHORT_TIMEOUT_MS = 300;
-
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
     @Test
     void aWipedFollowerCountsAgainOnAnIdleCluster() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long before = cluster.append("before");
         final int wiped = cluster.follower(leader);
@@ -66,7 +62,6 @@ final class BlankMemberIT {
 
     @Test
     void aWipedMemberAndOneThatLagsElectNobodyUntilTheOthersAreBack() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
         final int lagging = 6 - leader - wiped;
@@ -78,7 +73,7 @@ final class BlankMemberIT {
         cluster.kill(leader);
         cluster.wipe(wiped);
 
-        cluster.setting("election-timeout-ms", SHORT_TIMEOUT_MS);
+        cluster.withShortElectionTimeout();
         cluster.start(lagging);
         cluster.start(wiped);
         untilTrue("the wiped node to refuse its vote", () -> count(wiped, REFUSES) >= 1);
@@ -102,7 +97,6 @@ final class BlankMemberIT {
     /** The leader has to send it entries that nobody may append any more. */
     @Test
     void aWipedMemberIsNotSentMoreThanMembersTakeNowAndTheLeaderSaysWhatToDo() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.setting("max-entry-bytes", 2 * LARGE_BYTES);
         final int leader = cluster.startAll();
         final int wiped = cluster.follower(leader);
@@ -139,7 +133,6 @@ final class BlankMemberIT {
 
     @Test
     void membersThatAllMoveAtOnceGoOn() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.startAll();
         cluster.append("before");
         cluster.killAll();
@@ -154,6 +147,7 @@ final class BlankMemberIT {
     /** Each restarts on the new setting: the first is alone with it, the second makes a majority, the third comes to them. */
     @Test
     void membersThatMoveOneAfterTheOtherGoOn() throws IOException {
+        cluster.withShortElectionTimeout();
         cluster.startAll();
         // A split first election may already have caused some.
         final List<Integer> refusals = refusals();

@@ -17,7 +17,6 @@ final class ClusterIT {
 
     @Test
     void aFollowerNamesTheLeadersClientAddress() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int follower = cluster.follower(leader);
         try (RespClient client = cluster.client(follower)) {
@@ -30,6 +29,7 @@ final class ClusterIT {
 
     @Test
     void withoutAMajorityNothingIsAcknowledgedAndReadsGoOn() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         final long index = cluster.append("kept");
         cluster.awaitCommit(leader, index);
@@ -50,7 +50,6 @@ final class ClusterIT {
 
     @Test
     void leadershipIsTransferredToTheMemberAskedFor() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int target = cluster.follower(leader);
         // Until the target's disk has caught up, the leader takes it for blank.
@@ -71,7 +70,6 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void aTransferToADeadMemberFailsAndTheLeaderStays() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int target = cluster.follower(leader);
         cluster.kill(target);
@@ -84,7 +82,6 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void everyEntryIsThereAfterAllNodesWereRestarted() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final List<String> payloads = new ArrayList<>();
         try (RespClient client = cluster.client(cluster.startAll())) {
             for (int i = 0; i < 50; i++) {
@@ -124,6 +121,7 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void aLeaderThatWakesAnswersNothingStale() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         try (RespClient client = cluster.client(leader)) {
             client.call("APPEND", "before");
@@ -145,7 +143,6 @@ final class ClusterIT {
     @Test
     @Tag("slow")
     void anUncommittedTailOfAPausedLeaderIsReplaced() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         cluster.append("before");
         for (int id = 1; id <= 3; id++) {

@@ -25,9 +25,6 @@ final class CopiedDirectoryIT {
     private static final String REFUSES = "vote=refused";
     private static final int DISK_MIB = 320;
 
-    /** For members that must time out. While entries are appended, an election would change the logs. */
-    private static final int SHORT_TIMEOUT_MS = 300;
-
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
@@ -38,7 +35,6 @@ final class CopiedDirectoryIT {
 
     @Test
     void copiesAreKnownHoweverTheyWereMadeAndADirectoryThatMovedIsNone() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int member = cluster.follower(cluster.startAll());
         final Path data = cluster.dataDir(member);
         cluster.append("before");
@@ -79,7 +75,6 @@ final class CopiedDirectoryIT {
     /** The mistake: the copy votes for the one that lags behind, or that one for the copy. */
     @Test
     void memberWithLastNightsCopyAndOneThatLagsBehindElectNobodyUntilTheThirdIsBack() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final int restored = cluster.follower(leader);
         final int lagging = 6 - leader - restored;
@@ -92,7 +87,7 @@ final class CopiedDirectoryIT {
         cluster.kill(leader);
         lastNight.replace();
 
-        cluster.setting("election-timeout-ms", SHORT_TIMEOUT_MS);
+        cluster.withShortElectionTimeout();
         cluster.start(lagging);
         cluster.start(restored);
         awaitLine(restored, IS_COPY);
@@ -144,7 +139,6 @@ final class CopiedDirectoryIT {
     /** Two copies are all that is left, as far as somebody knows. Then the third comes back, who remembers more. */
     @Test
     void copiesThatSomebodyTrustsLeadWithoutTheThirdWhichThenSaysWhatIsWrong() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.startAll();
         final long before = cluster.append("before");
         final List<DirectoryCopy> copies = new ArrayList<>();
@@ -157,7 +151,7 @@ final class CopiedDirectoryIT {
         // Both end first, or one could send the other's copy what it is to forget.
         cluster.kill(1);
         cluster.kill(2);
-        cluster.setting("election-timeout-ms", SHORT_TIMEOUT_MS);
+        cluster.withShortElectionTimeout();
         for (int id = 1; id <= 2; id++) {
             copies.get(id - 1).replace();
             cluster.node(id).forgetOutput();

@@ -66,6 +66,7 @@ final class CrashIT {
     @Test
     @Tag("slow")
     void aPausedLeaderIsReplacedAndComesBackAsFollower() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         cluster.append("before");
         final AppendLoad load = new AppendLoad(cluster, 2);

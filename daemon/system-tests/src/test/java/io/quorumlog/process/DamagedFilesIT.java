@@ -58,7 +58,6 @@ final class DamagedFilesIT {
 
     @Test
     void aMemberWithARottenEntryNamesItAndGetsItFromTheLeaderAndDisturbsNobody() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -145,6 +144,7 @@ final class DamagedFilesIT {
     /** What each had acknowledged may be in none of the prefixes that are left: nobody is to lead with less. */
     @Test
     void membersThatAllLostEntriesElectNobodyUntilAMajorityIsRestored() throws IOException {
+        cluster.withShortElectionTimeout();
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 2, 200);
         try (load) {

@@ -38,7 +38,7 @@ final class DeadPeerIT {
     private static final double TICKS_A_SECOND = 100;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3);
+    final ProcessCluster cluster = new ProcessCluster(3).withShortElectionTimeout();
 
     private enum Away {
         REFUSED,

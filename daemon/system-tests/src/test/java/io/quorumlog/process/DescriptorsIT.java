@@ -29,7 +29,7 @@ final class DescriptorsIT {
     private static final int MEBIBYTES = 80;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 3_000);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private void startWithFewDescriptors(final int id) {
         final Path output = cluster.directory().resolve("node-" + id + ".log");

@@ -20,8 +20,7 @@ final class EventsIT {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void eventsOfAllMembersTellTheElectionAfterTheLeadersDeath(final int size) throws IOException {
-        final ProcessCluster cluster =
-                new ProcessCluster(size).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+        final ProcessCluster cluster = new ProcessCluster(size);
         try {
             cluster.open();
             final int old = cluster.startAll();

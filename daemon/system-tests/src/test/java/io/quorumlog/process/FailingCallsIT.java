@@ -88,7 +88,6 @@ final class FailingCallsIT {
     /** There are file systems that can't reserve; what has been written once can be written again. */
     @Test
     void whereSpaceCantBeReservedItIsFilled() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final AppendLoad load = AppendLoad.paced(cluster, 1);
@@ -130,7 +129,6 @@ final class FailingCallsIT {
 
     @Test
     void aCallThatFailsEndsAStartWithALine() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);

@@ -71,7 +71,6 @@ final class FootprintIT {
 
     @Test
     void theClientWritesNothingAndConnectsToNodesOnly() throws Exception {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final Path home = Files.createDirectory(cluster.directory().resolve("home"));
         final Path trace = cluster.directory().resolve("trace");

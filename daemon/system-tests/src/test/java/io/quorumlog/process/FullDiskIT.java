@@ -63,6 +63,7 @@ final class FullDiskIT {
 
     @Test
     void whereAllDisksAreFullNothingIsAcknowledgedAndNothingLost() {
+        cluster.withShortElectionTimeout();
         for (int id = 1; id <= 3; id++) {
             cluster.mountDisk(id, TestDisk.Kind.TMPFS, DISK_MIB);
         }

@@ -30,8 +30,7 @@ final class GroupComparisonIT {
     private static final Pattern DELIVERY_TIME = Pattern.compile("(\\d-\\d+\r\n(\\$\\d+\r\n\\S*\r\n)?):\\d+(?=\r\n:)");
 
     @RegisterExtension
-    final ProcessCluster cluster =
-            new ProcessCluster(MEMBERS).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(MEMBERS);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomGroupCommands commands = new RandomGroupCommands(random.split());

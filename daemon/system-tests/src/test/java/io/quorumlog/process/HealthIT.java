@@ -64,6 +64,7 @@ final class HealthIT {
 
     @Test
     void aNodeWhoseDiskHangsAnswersAndCountsAsHealthy() {
+        cluster.withShortElectionTimeout();
         SystemCallFaults.assumePossible();
         final int leader = cluster.startAll();
         final LargeAppends large = new LargeAppends(cluster);
@@ -90,6 +91,7 @@ final class HealthIT {
 
     @Test
     void aNodeWithoutMajorityIsHealthyAndAPausedOneIsNot() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         for (int id = 1; id <= 3; id++) {
             assertTrue(isHealthy(id), "node " + id);
@@ -129,6 +131,7 @@ final class HealthIT {
 
     @Test
     void aNodeOnAFrozenFileSystemAnswersGivesUpItsOfficeAndFollowsWhenItIsThawed() {
+        cluster.withShortElectionTimeout();
         TestDisk.assumeCanFreeze();
         final TestDisk disk = cluster.mountDisk(1, TestDisk.Kind.EXT4, 256);
         cluster.startAll();

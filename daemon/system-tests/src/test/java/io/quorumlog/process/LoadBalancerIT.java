@@ -41,7 +41,7 @@ final class LoadBalancerIT {
 
     @Test
     void oneAddressFollowsTheLeaderThroughATransferAndAKill() throws Exception {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
+        cluster.startAll();
         try (LoadBalancer proxy = new LoadBalancer(cluster, this::httpPort);
                 RespClient connected = connectToLeader(proxy)) {
             final int first = Integer.parseInt(connected.status().get("node_id"));

@@ -23,6 +23,7 @@ final class MembershipChaosIT {
 
     @Test
     void noEntryIsLostOrDoubled() {
+        cluster.withShortElectionTimeout();
         cluster.bootstrap(1);
         cluster.awaitLevel(Level.MEMBERSHIP);
 

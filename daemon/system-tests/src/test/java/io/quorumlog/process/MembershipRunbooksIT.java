@@ -24,7 +24,6 @@ final class MembershipRunbooksIT {
 
     @Test
     void trimmedLogGrowsToThreeMembersAndShrinksAgain() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         cluster.bootstrap(1);
         cluster.awaitLevel(Level.MEMBERSHIP);
         final long first = cluster.append("trimmed") + 1;

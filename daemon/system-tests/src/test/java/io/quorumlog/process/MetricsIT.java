@@ -42,7 +42,7 @@ final class MetricsIT {
     private static final String GROUP = "a\"b\\\n";
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private int[] httpPorts;
 

@@ -21,7 +21,7 @@ final class OneAddressIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     /** A cluster whose members say that clients reach them at the ports of the other one. */
     @RegisterExtension
@@ -85,7 +85,7 @@ final class OneAddressIT {
     @Test
     void appendStaysOutOfAnotherClusterThatAnswersWhereAMemberShould() {
         cluster.startAll();
-        misnamed.setting("election-timeout-ms", ElectionTimeout.STABLE_MS).startAll();
+        misnamed.startAll();
         final int follower = misnamed.awaitLeader() == 1 ? 2 : 1;
         assertNotEquals(cluster.status(1).get("cluster_id"), misnamed.status(1).get("cluster_id"));
 

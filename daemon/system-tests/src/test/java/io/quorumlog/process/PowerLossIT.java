@@ -73,8 +73,7 @@ final class PowerLossIT {
     @CsvSource({"mapped, EXT4, 200", "direct, EXT4, 5000", "direct, XFS, 200", "mapped, XFS, 5000"})
     void whenThePowerFailsEverywhereNothingAcknowledgedIsLost(
             final String mode, final TestDisk.Kind kind, final int paddingBytes) {
-        // With a short timeout, slow flushes during the elections cause a warning about the round-trip time.
-        cluster.setting("write-mode", mode).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+        cluster.setting("write-mode", mode);
         mountDisks(kind);
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 3, paddingBytes);
@@ -133,6 +132,7 @@ final class PowerLossIT {
     @CsvSource({"mapped, true", "direct, false"})
     void whatWasAcknowledgedBeforeAFlushFailedOutlivesThePowerLossThatFollows(
             final String mode, final boolean isLeader) {
+        cluster.withShortElectionTimeout();
         SystemCallFaults.assumePossible();
         cluster.setting("write-mode", mode);
         mountDisks();

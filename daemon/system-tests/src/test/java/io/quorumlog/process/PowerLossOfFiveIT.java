@@ -15,7 +15,7 @@ final class PowerLossOfFiveIT {
     private static final int APPENDS = 1_000;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(5);
+    final ProcessCluster cluster = new ProcessCluster(5).withShortElectionTimeout();
 
     @Test
     void onePowerLossAndTwoNapsSplitNothing() {

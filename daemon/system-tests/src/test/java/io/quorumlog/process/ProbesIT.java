@@ -57,7 +57,6 @@ final class ProbesIT {
 
     @Test
     void healthyNodesAreReadyAndTellHowLongAppendsTake() throws Exception {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = startAll();
         for (int i = 0; i < 20; i++) {
             cluster.append("entry " + i);
@@ -82,6 +81,7 @@ final class ProbesIT {
 
     @Test
     void withoutMajorityNodesAreLiveAndNotReady() throws Exception {
+        cluster.withShortElectionTimeout();
         final int leader = startAll();
         for (int id = 1; id <= 3; id++) {
             if (id != leader) {
@@ -156,6 +156,7 @@ final class ProbesIT {
     @Test
     @Tag("faults")
     void aNodeWhoseDiskHangsIsLiveAndReadyByItsLeader() throws Exception {
+        cluster.withShortElectionTimeout();
         SystemCallFaults.assumePossible();
         final int leader = startAll();
         final AppendLoad load = AppendLoad.paced(cluster, 1);

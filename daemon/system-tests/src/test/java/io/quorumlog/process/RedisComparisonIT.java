@@ -29,8 +29,7 @@ final class RedisComparisonIT {
     private static final int MEMBERS = 3;
 
     @RegisterExtension
-    final ProcessCluster cluster =
-            new ProcessCluster(MEMBERS).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(MEMBERS);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomRedisCommands commands = new RandomRedisCommands(random.split());

@@ -46,7 +46,6 @@ final class RestartIT {
 
     @Test
     void rollingRestartsAreHiddenFromUsersOfTheClient() throws InterruptedException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final long firstTerm = cluster.figure(cluster.startAll(), "term");
         final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
         final ConcurrentLinkedQueue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -112,6 +111,7 @@ final class RestartIT {
     /** The mistakes: it campaigns each time, or leaves a file behind. */
     @Test
     void aFollowerThatDiesSoonAfterEachStartDisturbsNobody() throws IOException {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         final int follower = cluster.follower(leader);
         final long term = cluster.figure(leader, "term");
@@ -156,7 +156,6 @@ final class RestartIT {
     @Test
     void aNodeRestartedAgainAndAgainAmidDeadConnectionsListensEachTimeAtOnce() throws IOException {
         assumeTrue(SOCKETS.stream().allMatch(Files::isReadable), SOCKETS + " are not there to count connections");
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         final long term = cluster.figure(leader, "term");
         final int victim = cluster.follower(leader);
@@ -218,7 +217,6 @@ final class RestartIT {
     /** Days roll over and clocks are put forward in some zones, not in files' names. */
     @Test
     void membersInAllCountriesAndZonesAreOfOneMind() throws IOException {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final List<Map<String, String>> countries = List.of(
                 country("tr", "TR", "Pacific/Apia", "ISO-8859-9"),
                 country("ar", "EG", "America/New_York", "US-ASCII"),

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class RestoreIT {
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private void append(final int count) {
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
@@ -48,7 +48,7 @@ final class RestoreIT {
 
         Commands.check("sh", "-c", "rsync " + options + " --delete \"$0\" \"$1\"", backup, data);
         cluster.node(restored).forgetOutput();
-        cluster.setting("election-timeout-ms", 300); // two of three members campaign only after a timeout
+        cluster.withShortElectionTimeout(); // two of three members campaign only after a timeout
         cluster.start(lagging);
         cluster.start(restored);
         untilTrue("a vote", () -> cluster.node(restored).output().contains("vote=refused") || cluster.leader() != 0);

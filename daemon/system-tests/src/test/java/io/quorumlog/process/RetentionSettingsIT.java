@@ -87,6 +87,7 @@ final class RetentionSettingsIT {
 
     @Test
     void newClusterReachesTheNewestLevelWhenItsLastMemberJoins() {
+        cluster.withShortElectionTimeout();
         cluster.setting("retain-bytes", LIMIT).setting("retain-free-bytes", 10);
         cluster.start(1);
         cluster.start(2);
@@ -104,7 +105,6 @@ final class RetentionSettingsIT {
 
     @Test
     void trimmedSecretLeavesEveryDiskAndIsNotCopiedToANewOne() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int wiped = cluster.follower(cluster.startAll());
         untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);
         final long secret = cluster.append("hunter2-secret");
@@ -133,6 +133,7 @@ final class RetentionSettingsIT {
     @Test
     @Tag("faults")
     void clusterOnFullDisksStartsAndTrimsOnceRetentionIsSet() {
+        cluster.withShortElectionTimeout();
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.mountDisk(id, TestDisk.Kind.EXT4, 320));
         cluster.startAll();
         untilTrue("the newest level", () -> cluster.figure(cluster.awaitLeader(), "level") == Level.NEWEST);

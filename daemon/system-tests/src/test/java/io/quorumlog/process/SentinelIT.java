@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class SentinelIT {
     private static final int CROWD = 20_000;
 
-    /** With the default election timeout, a stall on a busy machine would depose the leader that a test has chosen. */
+    /** Outlasts most stalls of a busy machine, but is short enough to wait for after a pause. */
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 2_000);
 

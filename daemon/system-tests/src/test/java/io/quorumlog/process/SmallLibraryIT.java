@@ -19,7 +19,7 @@ final class SmallLibraryIT {
     private static final long MOST_RESIDENT_KIB = 200 << 10;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     @Test
     void logIsWholeAndMemoryBoundedWithoutTheSystemsHelp() {

@@ -35,7 +35,6 @@ final class StopIT {
 
     @Test
     void aLeaderHandsOverAndEveryNodeEndsWithStatusZero() {
-        cluster.setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
         final int leader = cluster.startAll();
         cluster.append("before");
         final long term = cluster.figure(leader, "term");
@@ -71,6 +70,7 @@ final class StopIT {
 
     @Test
     void aNodeThatLooksForALeaderInVainStops() {
+        cluster.withShortElectionTimeout();
         final NodeProcess node = cluster.start(1);
         ProcessCluster.untilTrue("the node to answer", () -> !cluster.status(1).isEmpty());
 
@@ -125,6 +125,7 @@ final class StopIT {
 
     @Test
     void aLeaderThatIsHandingOverToOneWhoSleepsStops() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         final int follower = cluster.follower(leader);
         cluster.append("before");
@@ -147,6 +148,7 @@ final class StopIT {
 
     @Test
     void allNodesAtOnceUnderLoadStopAndLoseNothing() {
+        cluster.withShortElectionTimeout();
         cluster.startAll();
         final AppendLoad load = new AppendLoad(cluster, 3);
         try (load) {
@@ -174,6 +176,7 @@ final class StopIT {
 
     @Test
     void aPausedNodeStopsWhenItWakes() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         cluster.pause(leader);
         final NodeProcess node = cluster.node(leader);
@@ -188,6 +191,7 @@ final class StopIT {
 
     @Test
     void aLeaderWhoseFollowersSleepStops() {
+        cluster.withShortElectionTimeout();
         final int leader = cluster.startAll();
         for (int id = 1; id <= 3; id++) {
             if (id != leader) {
@@ -252,6 +256,7 @@ final class StopIT {
 
     /** Starts node 1 of three by a line of shell, its standard error a pipe that is never read. */
     private NodeProcess startByShell(final String line) throws IOException {
+        cluster.withShortElectionTimeout();
         final ProcessBuilder node = cluster.builder(1);
         final List<String> command = new ArrayList<>(List.of("sh", "-c", line, "sh"));
         command.addAll(node.command());

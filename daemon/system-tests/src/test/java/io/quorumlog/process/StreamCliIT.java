@@ -15,7 +15,7 @@ final class StreamCliIT {
     private static final int MANY = 150; // several pages
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3);
 
     private ClientProcess cli(final String name, final String... arguments) {
         final List<String> all = new ArrayList<>(

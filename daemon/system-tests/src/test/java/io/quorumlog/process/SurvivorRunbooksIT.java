@@ -22,6 +22,7 @@ final class SurvivorRunbooksIT {
 
     @Test
     void clusterLosesItsMajorityAndLaterAllItsDisks() throws IOException {
+        cluster.withShortElectionTimeout();
         cluster.bootstrap(1, 2, 3);
         cluster.awaitLevel(Level.MEMBERSHIP);
         final List<RespClient.Entry> before = loseMajorityAndRecover();

@@ -29,6 +29,7 @@ final class TlsCrowdIT {
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3)
+            .withShortElectionTimeout()
             .withProductionFlags()
             .setting("tls-clients", "both")
             .setting("tls-peers", "only")

@@ -108,7 +108,6 @@ final class TlsIT {
                         "app append " + hash(PASSWORD),
                         "ops append certificate"));
         CLUSTER.withProductionFlags()
-                .setting("election-timeout-ms", ElectionTimeout.STABLE_MS)
                 .setting("tls-cert", node.cert())
                 .setting("tls-key", node.key())
                 .setting("tls-ca", certificates.ca())

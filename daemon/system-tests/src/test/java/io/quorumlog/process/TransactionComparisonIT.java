@@ -29,7 +29,7 @@ final class TransactionComparisonIT {
             Pattern.compile("(?is)XADD.* \\*( .*)?|P?TTL.*|SCAN.*|XREAD.* \\+( .*)?");
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(1).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(1);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomRedisCommands commands = new RandomRedisCommands(random.split());

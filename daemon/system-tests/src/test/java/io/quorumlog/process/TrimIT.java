@@ -26,9 +26,7 @@ final class TrimIT {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3)
-            .setting("election-timeout-ms", ElectionTimeout.STABLE_MS)
-            .setting("max-entry-bytes", HUGE_BYTES);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("max-entry-bytes", HUGE_BYTES);
 
     private final LargeAppends large = new LargeAppends(cluster);
 

@@ -14,9 +14,7 @@ final class UnequalSizesIT {
     private static final long LINE_INTERVAL_NS = 30_000_000_000L;
 
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3)
-            .setting("max-entry-bytes", 4_000_000)
-            .setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+    final ProcessCluster cluster = new ProcessCluster(3).setting("max-entry-bytes", 4_000_000);
 
     @Test
     void memberThatCannotTakeTheLeadersEntriesIsAnErrorOnBothSides() {

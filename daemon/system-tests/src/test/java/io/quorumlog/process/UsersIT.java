@@ -57,7 +57,7 @@ final class UsersIT {
     @BeforeEach
     void writeUsers() throws Exception {
         file = cluster.directory().resolve("users");
-        cluster.setting("users", file).setting("election-timeout-ms", ElectionTimeout.STABLE_MS);
+        cluster.setting("users", file);
         write(user("test", "admin", password));
     }
 

@@ -103,7 +103,7 @@ final class TormentRun implements AutoCloseable {
                     excluded.put(Fault.Need.NETWORK, notPermitted.getMessage());
                 }
             }
-            final ProcessCluster onThisMachine = new ProcessCluster(plan.members);
+            final ProcessCluster onThisMachine = new ProcessCluster(plan.members).withShortElectionTimeout();
             onThisMachine.open();
             return onThisMachine;
         } catch (final IOException e) {
