@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,9 +43,14 @@ final class SettingsFileIT {
     @ParameterizedTest
     @MethodSource("files")
     void valueIsReadAsSystemdReadsIt(final String text, final String expected) throws IOException {
-        for (final String shell : new String[] {"sh", "bash"}) {
-            assertEquals("<" + expected + ">", read(shell, text.getBytes(StandardCharsets.UTF_8)), shell);
-        }
+        assertEquals("<" + expected + ">", read("sh", text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    @Tag("tools")
+    void bashReadsTheSameValue(final String text, final String expected) throws IOException {
+        assertEquals("<" + expected + ">", read("bash", text.getBytes(StandardCharsets.UTF_8)));
     }
 
     @ParameterizedTest
