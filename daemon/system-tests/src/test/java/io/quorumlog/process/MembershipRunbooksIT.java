@@ -82,6 +82,8 @@ final class MembershipRunbooksIT {
 
     @Test
     void deadMachineIsReplacedWithTlsBetweenMembers() throws IOException {
+        // While a member is down, the new one stays blank until any campaign must have timed out.
+        cluster.setting("election-timeout-ms", 1_000);
         cluster.setting("tls-peers", "only").setting("tls-clients", "off").setting("anonymous", "any");
         issueCertificates(1, 2, 3);
         cluster.bootstrap(1, 2, 3);
