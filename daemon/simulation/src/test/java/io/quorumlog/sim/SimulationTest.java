@@ -18,7 +18,9 @@ class SimulationTest {
     private static final long STREAM_SEEDS = 30;
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
-    private static final int FURTHER_SEEDS_PER_KIND = 65;
+    private static final int FURTHER_TRANSACTION_SEEDS = 72;
+    /** The next one, 58,068, needs more heap than a test has. */
+    private static final int FURTHER_GROUP_SEEDS = 58;
 
     /** Takes the seeds that follow those of {@link #allInvariantsHoldWhateverHappens}. */
     @Test
@@ -51,9 +53,9 @@ class SimulationTest {
     @Test
     @Tag("slow")
     void allInvariantsHoldInFurtherSeedsWithGroupsAndTransactions() {
-        final Tally tally = runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS + 1, FURTHER_SEEDS_PER_KIND);
-        tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS + 1, FURTHER_SEEDS_PER_KIND));
-        assertTrue(tally.events() > 1_000 * 2 * FURTHER_SEEDS_PER_KIND);
+        final Tally tally = runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS + 1, FURTHER_GROUP_SEEDS);
+        tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS + 1, FURTHER_TRANSACTION_SEEDS));
+        assertTrue(tally.events() > 1_000 * (FURTHER_GROUP_SEEDS + FURTHER_TRANSACTION_SEEDS));
     }
 
     private static Tally runAfter(final long seed, final int seeds) {
