@@ -1,11 +1,14 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.processes.NodeProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class OldDataIT {
     private static final String PROMPT = "$ scripts/node ";
+    private static final String MEMBERS_CHANGED = "members changed ";
     private static final Pattern TRIMMED = Pattern.compile("quorumlog: entries below ([0-9]+) are trimmed");
     /** A start reads no more of a log that is sound. */
     private static final int FILES_READ = 5;
@@ -59,7 +63,7 @@ final class OldDataIT {
                         () -> String.join(" ", answer.question));
             }
 
-            trustCopiesIfEntriesWereLost(cluster, answers);
+            trustCopiesThatCannotElect(cluster, answers);
             cluster.startAll();
             ProcessCluster.untilTrue(
                     "the recovery report", () -> cluster.node(1).output().contains(" recovered entries="));
@@ -73,15 +77,49 @@ final class OldDataIT {
                     .map(entry -> entry.index() + "@" + entry.term())
                     .toList();
             assertTrue(entries.containsAll(heldByMajority(answers, size)), entries::toString);
+            if (answers.get(0).says(MEMBERS_CHANGED)) {
+                moveSoleMember(cluster);
+            }
+            if (Files.exists(sibling(archive, ".commands"))) {
+                assertRepliesAsReleased(cluster, archive);
+            }
             assertTrue(cluster.append("one more") > 0);
+            assertTrue(cluster.figure(cluster.awaitLeader(), "level") <= Level.STREAMS, "level 6 needs a command");
         } finally {
             cluster.close();
         }
     }
 
-    /** Copies need all votes, and a member that lost entries gives none, so an operator must vouch for the others. */
-    private static void trustCopiesIfEntriesWereLost(final ProcessCluster cluster, final List<Answer> answers) {
-        if (answers.stream().anyMatch(answer -> answer.says("yes, it lost entries"))) {
+    /** The released CLI gets the same replies about writers, streams and groups as it got from the released node. */
+    private static void assertRepliesAsReleased(final ProcessCluster cluster, final Path archive) throws IOException {
+        final Version released =
+                Version.released(archive.getParent().getFileName().toString());
+        final ProcessBuilder builder = released.script(
+                        "client", List.of("--servers", cluster.servers(), "--timeout", "60"))
+                .redirectInput(sibling(archive, ".commands").toFile());
+        try (ClientProcess client =
+                new ClientProcess("the CLI", builder, cluster.directory().resolve("replies"))) {
+            client.end();
+            assertIterableEquals(Files.readAllLines(sibling(archive, ".replies")), client.lines());
+        }
+    }
+
+    /** The log has the addresses at which the data was written, and clients would be sent there. */
+    private static void moveSoleMember(final ProcessCluster cluster) {
+        try (RespClient client = cluster.client(1)) {
+            final Object reply =
+                    client.call("ADD", 1, cluster.host(1) + ":" + cluster.peerPort(1), cluster.clientAddress(1));
+            assertInstanceOf(Long.class, reply, reply::toString);
+        }
+    }
+
+    private static Path sibling(final Path archive, final String suffix) {
+        return archive.resolveSibling(archive.getFileName().toString().replace(".zip", suffix));
+    }
+
+    /** Copies elect no leader if a member lost entries or the members have changed, so an operator must vouch for them. */
+    private static void trustCopiesThatCannotElect(final ProcessCluster cluster, final List<Answer> answers) {
+        if (answers.stream().anyMatch(answer -> answer.says("yes, it lost entries") || answer.says(MEMBERS_CHANGED))) {
             answers.stream()
                     .filter(answer -> answer.says("yes, it is a copy"))
                     .forEach(answer -> ask(cluster, List.of("--trust-copy", "--data-dir", answer.question.get(2))));
@@ -108,7 +146,7 @@ final class OldDataIT {
 
     private static List<Answer> answers(final Path archive) throws IOException {
         final List<Answer> answers = new ArrayList<>();
-        for (final String line : Files.readAllLines(Path.of(archive.toString().replace(".zip", ".txt")))) {
+        for (final String line : Files.readAllLines(sibling(archive, ".txt"))) {
             if (line.startsWith(PROMPT)) {
                 final String question = line.substring(PROMPT.length());
                 answers.add(new Answer(Arrays.asList(question.split(" ")), new ArrayList<>()));
@@ -123,12 +161,18 @@ final class OldDataIT {
         final Path output = cluster.directory().resolve("output");
         final ProcessBuilder builder = Version.TODAY.node(output, question);
         builder.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        // In a shared file, a line of standard error can land in the middle of another line.
+        final Path errors = cluster.directory().resolve("errors");
+        builder.redirectErrorStream(false).redirectError(errors.toFile());
         builder.directory(cluster.directory().toFile());
         try (NodeProcess process = NodeProcess.start(output, builder)) {
-            assertEquals(0, process.awaitExit(), process::output);
-            final List<String> lines = process.output().lines().toList();
+            final int status = process.awaitExit();
+            final String text = process.output() + Files.readString(errors);
+            assertEquals(0, status, text);
             process.forgetOutput();
-            return lines;
+            return text.lines().toList();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -95,6 +95,22 @@ final class UpgradeIT {
         cluster.awaitEqualLogs(kept);
     }
 
+    /** {@link ThirdReleaseIT} has the rolling upgrade from this version. */
+    @Test
+    @Tag("slow")
+    void clientsOfTheThirdReleaseWorkAtTheNewestLevel() throws IOException {
+        final Version released = Version.released("82b110a");
+        final Path classes = Files.createDirectory(cluster.directory().resolve("classes"));
+        released.compile(EveryCallOf64285a0.class, classes);
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+
+        useWhileTheLeaderDies(released, classes);
+
+        cluster.awaitEqualLogs().forEach(entry -> appended.remove(entry.index(), entry.payload()));
+        assertEquals(Map.of(), appended, "lost");
+    }
+
     private void assertFreshReadsNeedANewLeader(final int today) {
         cluster.lead(cluster.follower(today));
         try (RespClient client = cluster.client(today)) {

@@ -61,10 +61,11 @@ public final class Version {
         return Path.of(URI.create(location.toString()));
     }
 
-    /** All released versions that tests know. */
+    /** All released versions that tests know, sorted by commit ID. */
     public static List<Version> released() {
         try (Stream<Path> directories = Files.list(RELEASES)) {
             return directories
+                    .sorted()
                     .map(directory -> released(directory.getFileName().toString()))
                     .toList();
         } catch (final IOException e) {
@@ -207,6 +208,11 @@ public final class Version {
     /** The jar or directory of its Java library, to be put on a class path. */
     public Path library() {
         return library;
+    }
+
+    /** This version with the daemon's jar as its library, for programs that read the log files. */
+    Version daemonAsLibrary() {
+        return new Version(name, root, root.resolve("daemon/target/quorumlog-daemon.jar"));
     }
 
     /** A program that uses its Java library, to be started in a JVM of its own. */
