@@ -148,6 +148,20 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The classes with which applications read the log files. -->
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <includes>
+              <include>io.quorumlog.store.tail</include>
+              <include>io.quorumlog.store.ChronicleFlags</include>
+              <include>io.quorumlog.store.FileCycle</include>
+            </includes>
+          </parameter>
+        </configuration>
+      </plugin>
       <!-- The simulation uses the in-memory disk of the unit tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
