@@ -25,7 +25,7 @@ final class BlankState {
     /** By slot, what the other members report. The handshake sets a flag; replies can only clear it. */
     private final boolean[] others;
 
-    /** By slot, for members that are not connected. */
+    /** By slot, what the attempts to connect have shown. */
     private final ProbeResult[] probes = new ProbeResult[MemberSlots.CAPACITY];
 
     /** Never changes back to true. */

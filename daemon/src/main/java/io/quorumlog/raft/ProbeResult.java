@@ -1,6 +1,6 @@
 package io.quorumlog.raft;
 
-/** What a node without data has learned about a listed member to which it has no connection. */
+/** What a node without data has learned about a listed member from the attempts to connect. */
 public enum ProbeResult {
     /** Nothing listens at the member's address, or the node there has no data either. */
     NO_CLUSTER,

@@ -291,6 +291,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         read();
     }
 
+    /** Whether the peer's handshake had a cluster ID, which proves that the peer has a log. */
+    boolean hasReportedCluster() {
+        return (theirClusterHigh | theirClusterLow) != 0;
+    }
+
     private void onConnected() {
         probe = ProbeResult.UNANSWERED;
         links.replica().onProbe(link.id(), probe);

@@ -162,7 +162,6 @@ public final class PeerLink {
                 attempt.close(attempt.timeoutReason());
             }
         } else if (!targets.isEmpty()) {
-
             if (!isResolving() && nowNs - nextAttemptNs >= 0) {
                 // A plaintext retry goes to the address at which TLS failed.
                 target = isPlainDue ? target : nextTarget();
@@ -310,6 +309,10 @@ public final class PeerLink {
         final MemberSettings theirs = connection.theirSettings();
 
         links.replica().onPeerGreeting(id, theirs);
+        if (connection.hasReportedCluster()) {
+            // A restored member calls itself blank, just as an empty one does.
+            links.replica().onProbe(id, ProbeResult.HAS_CLUSTER);
+        }
         links.replica().onPeerConnection(id, true);
     }
 
