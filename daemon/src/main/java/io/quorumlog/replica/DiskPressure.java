@@ -45,6 +45,7 @@ final class DiskPressure {
     private final PeerDirectory directory;
     private final PerMember<Report> reports = new PerMember<>(id -> new Report());
     private Retained limits = Retained.ALL;
+    private boolean isTooSmall;
     private long stepNs;
     private int newestFileAtStep;
 
@@ -108,10 +109,16 @@ final class DiskPressure {
     void report(final AppendReply reply) {
         // A leader of version 0.3 acts on the first three flags whoever sends them.
         final boolean votes = votes(config.memberId(), reply);
+        // A deletion hides a lack of space, so the last result stands until the deletion is over.
+        isTooSmall = !votes
+                && ((isTooSmall && disk.isDeleting())
+                        || isBelowFreeBytes()
+                        || isOverSizeLimit()
+                        || disk.isAboutToFill());
         reply.diskShort(votes && isBelowFreeBytes() && !log.isTrimPending())
                 .overSizeLimit(votes && isOverSizeLimit() && !log.isTrimPending())
                 .diskNearlyFull(votes && isNearlyFull())
-                .lacksSpace(!votes && (isBelowFreeBytes() || isOverSizeLimit() || disk.isAboutToFill()));
+                .lacksSpace(isTooSmall);
     }
 
     private boolean votes(final int member, final AppendReply reply) {
