@@ -248,7 +248,7 @@ public final class ClusterClock {
         if (!isPending || areAllAnswered()) {
             settle(false);
         }
-        if (isPending && isStarting && !agreesWithStamps(peer)) {
+        if (isPending && isStarting && isVoter.test(peer.id) && !agreesWithStamps(peer)) {
             // One of the two is wrong, and nobody knows yet which. A stamp that is too early does no harm.
             countedOffsetMs = Math.min(countedOffsetMs, peer.offsetMs);
         }
@@ -326,7 +326,7 @@ public final class ClusterClock {
 
     private boolean isTimeSoFarConfirmed() {
         for (final Peer peer : peers) {
-            if (agreesWithStamps(peer)) {
+            if (isVoter.test(peer.id) && agreesWithStamps(peer)) {
                 return true;
             }
         }
