@@ -285,13 +285,16 @@ final class CommandRunner {
         }
     }
 
-    /** Where a command is complete without its last word, an option there must not become a name. */
+    /** An option after the words that a command needs must not become a name. */
     private void streamCommand(Command known, List<byte[]> typed, ReplyPrinter printer) {
-        String last = text(typed.get(typed.size() - 1));
-        boolean hasOption = known != Command.XADD && known.takes(typed.size() - 1) && Options.isOption(last);
-        if (hasOption && !options(command(typed)).contains(last)) {
-            throw new CommandFailure("nothing was sent: " + command(typed) + " does not take " + last
-                    + " after its arguments; if that is a name, use --escaped and write \\x2d" + last.substring(1));
+        boolean hasOption = false;
+        for (int i = 1; i < typed.size() && known != Command.XADD; i++) {
+            String word = text(typed.get(i));
+            hasOption = known.takes(i) && Options.isOption(word);
+            if (hasOption && (i < typed.size() - 1 || !options(command(typed)).contains(word))) {
+                throw new CommandFailure("nothing was sent: put " + word + " before " + command(typed)
+                        + "; if it is a name, use --escaped and write \\x2d" + word.substring(1));
+            }
         }
         List<byte[]> words = unescaped(hasOption ? typed.subList(0, typed.size() - 1) : typed);
         Reply reply = known.is(CommandFlag.LEADER_ONLY)
