@@ -95,8 +95,12 @@ final class MembershipCommand {
             throw new CommandFailure(e.getMessage());
         }
         members.flatMap(MemberList::warning).ifPresent(this::note);
-        note("set cluster=" + members.map(MemberList::clusterSetting).orElse("<the current members>")
-                + " and join=true on all members; they need no restart");
+        if (members.filter(MemberList::hasSharedAddress).isPresent()) {
+            note("two members now have the same address: run add for each other member that has moved");
+        } else {
+            note("set cluster=" + members.map(MemberList::clusterSetting).orElse("<the current members>")
+                    + " and join=true on all members; they need no restart");
+        }
         printer.index(change.index());
     }
 

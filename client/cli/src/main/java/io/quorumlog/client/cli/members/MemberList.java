@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The members according to a leader's STATUS. */
 public final class MemberList {
@@ -32,6 +33,14 @@ public final class MemberList {
     /** The value of the {@code cluster} setting for {@link #ids}. */
     public String clusterSetting() {
         return ids().stream().map(this::settingOf).collect(Collectors.joining(","));
+    }
+
+    /** Whether two members have the same address, as they do until all swapped addresses are corrected. */
+    public boolean hasSharedAddress() {
+        List<String> addresses = ids().stream()
+                .flatMap(id -> Stream.of(field(id, "peer"), field(id, "client")))
+                .toList();
+        return addresses.stream().distinct().count() < addresses.size();
     }
 
     /** The number of voters now. */
