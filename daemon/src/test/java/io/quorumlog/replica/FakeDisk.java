@@ -10,6 +10,7 @@ final class FakeDisk implements DiskSpace {
 
     long free = TOTAL_BYTES / 2;
     boolean isUsingReserve;
+    boolean isDeleting;
 
     /** Sets the free space just below {@link #WANTED_FREE_BYTES}, or far above it. */
     void low(final boolean isLow) {
@@ -28,7 +29,7 @@ final class FakeDisk implements DiskSpace {
 
     @Override
     public boolean isDeleting() {
-        return false;
+        return isDeleting;
     }
 
     @Override

@@ -1,11 +1,13 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Says nothing of interest, and collects what retention reports.
@@ -13,8 +15,22 @@ import java.util.List;
  * @param connected whether all members are connected
  */
 record NoEnvironment(
-        boolean connected, DiskSpace diskSpace, List<String> notices, TableLimits tableLimits, List<String> audits)
+        boolean connected,
+        DiskSpace diskSpace,
+        List<String> notices,
+        TableLimits tableLimits,
+        List<String> audits,
+        AtomicReference<AccessPolicy> policy)
         implements ReplicaEnvironment {
+    NoEnvironment(
+            final boolean connected,
+            final DiskSpace diskSpace,
+            final List<String> notices,
+            final TableLimits limits,
+            final List<String> audits) {
+        this(connected, diskSpace, notices, limits, audits, new AtomicReference<>(AccessPolicy.OPEN));
+    }
+
     NoEnvironment(
             final boolean connected, final DiskSpace diskSpace, final List<String> notices, final TableLimits limits) {
         this(connected, diskSpace, notices, limits, new ArrayList<>());
@@ -26,6 +42,11 @@ record NoEnvironment(
 
     NoEnvironment(final boolean connected) {
         this(connected, new FakeDisk(), new ArrayList<>());
+    }
+
+    @Override
+    public AccessPolicy accessPolicy() {
+        return policy.get();
     }
 
     @Override

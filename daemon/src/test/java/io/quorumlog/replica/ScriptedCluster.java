@@ -143,6 +143,8 @@ final class ScriptedCluster {
         final int id;
         ReplicaLog log;
         Replica replica;
+        ReplicaConfig config;
+        NoEnvironment environment;
         /** A connection that is opened at each start. */
         ReplicaClient client;
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
@@ -151,9 +153,14 @@ final class ScriptedCluster {
         /** Applies from the next start. */
         int maxEntryBytes = MAX_ENTRY_BYTES;
 
+        /** Applies from the next start. */
+        ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
+        /** Applies from the next start. */
+        MemberAddresses addresses = new FakeAddresses();
         /** Runs after each frame that the member has received. */
         Runnable afterFrame = () -> {};
 
+        final FakeDisk disk = new FakeDisk();
         final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
@@ -173,22 +180,22 @@ final class ScriptedCluster {
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
             stream.reopen(recovered);
             log = new ReplicaLog(stream, recovered, identity);
-            final ReplicaConfig config = new ReplicaConfig(
+            config = new ReplicaConfig(
                     id,
                     configured,
-                    new FakeAddresses(),
+                    addresses,
                     HEARTBEAT_NS,
                     6 * HEARTBEAT_NS,
                     12 * HEARTBEAT_NS,
                     maxEntryBytes,
                     Level.NEWEST,
                     LEVEL_PROBATION_MS * MS,
-                    ReplicaConfig.Retained.ALL,
+                    retention,
                     id,
                     id,
                     "test",
                     "fsync");
-            final NoEnvironment environment = new NoEnvironment(true, new FakeDisk(), new ArrayList<>(), LIMITS);
+            environment = new NoEnvironment(true, disk, new ArrayList<>(), LIMITS);
             replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
             client = new ReplicaClient(replica, () -> run(1));
         }

@@ -1,0 +1,124 @@
+package io.quorumlog.client.cli;
+
+import static io.quorumlog.fake.FakeNode.bulk;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.fake.FakeNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An option never becomes a name, and a name never changes the layout of the output. */
+@Timeout(90)
+class NamesAndOptionsTest {
+    private final FakeNode node = new FakeNode().atLevel(3);
+
+    private record Result(int status, String output, String errors) {}
+
+    @AfterEach
+    void closeNode() {
+        node.close();
+    }
+
+    private Result run(String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = new ClientMain(new ByteArrayInputStream(new byte[0]), out, err, false, Map.of(), user -> null)
+                .run(("--servers " + node.address() + " --timeout 60 " + line).split(" ", -1));
+        return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
+    }
+
+    private void answer(String request, String reply) {
+        node.script((words, session) -> {
+            boolean matches = String.join(" ", words).matches("(?i)" + request);
+            if (matches) {
+                session.reply(reply);
+            }
+            return matches;
+        });
+    }
+
+    private static String pending(String consumer) {
+        return "*1\r\n*4\r\n" + bulk("7-0") + bulk(consumer) + ":300\r\n:4\r\n";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xpending s g - + 10 --json", "--json xpending s g - + 10", "xpending s g - + 10 c --json"})
+    void pendingMessagesAsJson(String line) {
+        answer("xpending s g - \\+ 10( c)?", pending("c"));
+
+        assertEquals(
+                new Result(0, "{\"id\":\"7-0\",\"consumer\":\"c\",\"idle_ms\":300,\"deliveries\":4}\n", ""), run(line));
+    }
+
+    @Test
+    void pendingSummaryAsJson() {
+        answer("xpending s g", "*4\r\n:2\r\n" + bulk("1-0") + bulk("2-0") + "*1\r\n*2\r\n" + bulk("c") + bulk("2"));
+        assertEquals(
+                "{\"pending\":2,\"first_id\":\"1-0\",\"last_id\":\"2-0\",\"consumers\":[{\"consumer\":\"c\",\"pending\":2}]}\n",
+                run("xpending s g --json").output());
+
+        answer("xpending s g", "*4\r\n:0\r\n$-1\r\n$-1\r\n*-1\r\n");
+        assertEquals(
+                "{\"pending\":0,\"first_id\":null,\"last_id\":null,\"consumers\":[]}\n",
+                run("xpending s g --json").output());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "xpending s g - + 10 --raw",
+                "del s --json",
+                "del s --timeout=3",
+                "del s --timeout 3",
+                "del s --user ops"
+            })
+    void otherOptionAfterTheArgumentsIsRefused(String line) {
+        Result result = run(line);
+
+        assertEquals(1, result.status());
+        assertTrue(result.errors().contains("nothing was sent"), result.errors());
+        assertFalse(node.received().contains(line));
+    }
+
+    @Test
+    void escapedNameMayLookLikeAnOption() {
+        answer("del s --json", ":2\r\n");
+
+        assertEquals(new Result(0, "2\n", ""), run("--escaped del s \\x2d-json"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x202e,a\\xe2\\x80\\xaeb", "0x2028,a\\xe2\\x80\\xa8b", "0x2066,a\\xe2\\x81\\xa6b"})
+    void layoutControlsInNamesAreEscaped(int codePoint, String escaped) {
+        String name = new String(("a" + Character.toString(codePoint) + "b").getBytes(UTF_8), ISO_8859_1);
+
+        answer("xpending .*", pending(name));
+        assertPrints(escaped, "xpending s g - + 10");
+        answer(
+                "xinfo consumers s g",
+                "*1\r\n*6\r\n" + bulk("name") + bulk(name) + bulk("pending") + ":3\r\n" + bulk("idle") + ":1\r\n");
+        assertPrints(escaped, "consumers s g");
+        answer(
+                "xreadgroup .*",
+                "*1\r\n*2\r\n" + bulk(name) + "*1\r\n*2\r\n" + bulk("1-0") + "*2\r\n" + bulk(name) + bulk("v"));
+        assertPrints(escaped + "\t1-0\t" + escaped, "xreadgroup group g c streams s >");
+        answer("xpending .*", "-NOGROUP No such key '" + name + "'\r\n");
+        assertPrints(escaped, "xpending s g");
+    }
+
+    private void assertPrints(String expected, String line) {
+        Result result = run(line);
+        assertTrue((result.output() + result.errors()).contains(expected), result::toString);
+    }
+}
