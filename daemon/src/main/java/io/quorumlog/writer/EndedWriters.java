@@ -1,5 +1,6 @@
 package io.quorumlog.writer;
 
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What remains of the named writers after recovery from a lost majority: each row stays, under a new ID and a name that no
@@ -28,19 +28,27 @@ public final class EndedWriters {
         return name.contains(" ");
     }
 
-    /** Returns the payload of a table entry with these rows, the most recently active first; null if there are none. */
-    public static @Nullable DirectBuffer effects(final ReplicatedTable table, final long lastClientIndex) {
-        final TableEntryBuilder entry = new TableEntryBuilder();
+    /** Returns the payloads of the table entries with these rows, the most recently active first. */
+    public static List<DirectBuffer> effects(final ReplicatedTable table, final long lastClientIndex) {
+        final List<DirectBuffer> payloads = new ArrayList<>();
+        TableEntryBuilder entry = new TableEntryBuilder();
         final Set<String> names = new HashSet<>();
         final List<UnsafeBuffer> rows = endedRows(table.rows());
         rows.sort(Comparator.comparingLong(row -> -value(row).runFirstIndex()));
         for (final UnsafeBuffer row : rows) {
             if (names.size() < table.limits().namedWriters()
                     && names.add(new String(value(row).name(), StandardCharsets.US_ASCII))) {
+                if (entry.length() + TableEntry.EFFECT_HEADER_LENGTH + row.capacity() > TableEntry.MAX_LENGTH) {
+                    payloads.add(new UnsafeBuffer(entry.finish(lastClientIndex), 0, entry.length()));
+                    entry = new TableEntryBuilder();
+                }
                 entry.put(row, WriterRow.KEY_LENGTH, row.capacity() - WriterRow.KEY_LENGTH);
             }
         }
-        return names.isEmpty() ? null : new UnsafeBuffer(entry.finish(lastClientIndex), 0, entry.length());
+        if (!names.isEmpty()) {
+            payloads.add(new UnsafeBuffer(entry.finish(lastClientIndex), 0, entry.length()));
+        }
+        return payloads;
     }
 
     private static List<UnsafeBuffer> endedRows(final RowMap rows) {
@@ -59,8 +67,9 @@ public final class EndedWriters {
                 copy.putBytes(0, row.buffer(), row.keyOffset(), WriterRow.KEY_LENGTH);
                 value.copyTo(copy, WriterRow.KEY_LENGTH, row.valueLength());
                 copy.putBytes(copy.capacity() - SUFFIX.length, SUFFIX);
-                // The lost entries may have given out the next few epochs.
-                final int epoch = (value.epoch() + WriterRow.EPOCH_MASK / 3) & WriterRow.EPOCH_MASK;
+                // The lost entries may have given out the next few epochs. Further jumps would wrap around to used
+                // ones.
+                final int epoch = (value.epoch() + (isEnded ? 0 : WriterRow.EPOCH_MASK / 3)) & WriterRow.EPOCH_MASK;
                 copy.putInt(WriterRow.KEY_LENGTH + WriterRow.EPOCH, epoch, ByteOrder.LITTLE_ENDIAN);
                 ended.add(copy);
             }

@@ -14,6 +14,7 @@ import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.writer.EndedWriters;
 import io.quorumlog.writer.WriterRegistry;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,7 +24,7 @@ public final class SurvivorBatch {
     static final long TERM_JUMP = 1_000_000;
 
     private static final int FIXED_BYTES =
-            7 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
+            6 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
 
     static final int MAX_BYTES = FIXED_BYTES + PeerLimits.MAX_BATCH_BYTES;
 
@@ -36,9 +37,12 @@ public final class SurvivorBatch {
             table.onIteration();
         }
         final boolean hasStreams = table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
-        final DirectBuffer endedWriters = EndedWriters.effects(table, log.lastClientIndex());
+        final List<DirectBuffer> endedWriters = EndedWriters.effects(table, log.lastClientIndex());
         log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
-        log.reserveBatch(FIXED_BYTES + (endedWriters == null ? 0 : endedWriters.capacity()));
+        log.reserveBatch(FIXED_BYTES
+                + endedWriters.stream()
+                        .mapToInt(rows -> LogRecord.HEADER_LENGTH + 2 * Long.BYTES + rows.capacity())
+                        .sum());
         if (log.nextLevel() < Level.MEMBERSHIP) {
             appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
         }
@@ -56,8 +60,8 @@ public final class SurvivorBatch {
         } else if (log.checkpointStart() > 0) {
             appendNumber(log, RecordKind.CHECKPOINT, log.lastIndex() + 1, Long.BYTES, nowMs);
         }
-        if (endedWriters != null) {
-            log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, endedWriters, 0, endedWriters.capacity());
+        for (final DirectBuffer rows : endedWriters) {
+            log.appendEntry(RecordKind.TABLE, true, log.term(), nowMs, rows, 0, rows.capacity());
         }
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
