@@ -1,5 +1,6 @@
 package io.quorumlog.store.directory;
 
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.LogSurvey;
@@ -34,9 +35,12 @@ final class AssumedStart {
     /**
      * Returns the first file after those that look deleted, or {@link StoredFiles#NO_FILE} if that explains nothing.
      *
-     * @param acceptsLoss whether live messages may be missing, if the log is otherwise unusable
+     * @param acceptsLoss whether the table may lack entries, unless ending the log at the damage would save messages
      */
     static int find(final Path directory, final DamagedLogException damage, final boolean acceptsLoss) {
+        if (damage.hasIntactStart() && new CopyDetector(directory, System::nanoTime).isOfStoppedNode()) {
+            return StoredFiles.NO_FILE; // Retention has not caused this gap, so the entries before it are live.
+        }
         final int[] numbers = new ChronicleFiles(directory).numbers();
         int first = numbers.length - 1;
         while (first > 0 && numbers[first - 1] + 1 == numbers[first]) {
@@ -51,11 +55,23 @@ final class AssumedStart {
             final boolean isUsable = rest.damage() instanceof DamagedLogException later
                     ? later.hasIntactStart() && later.lastIntactIndex() > damage.lastIntactIndex()
                     : rest.damage() == null && rest.lastIndex() >= Math.max(1, damage.lastIntactIndex());
-            return isUsable && (!rest.lacksNeededEntries() || (acceptsLoss && !damage.hasIntactStart()))
+            return isUsable && (!rest.lacksNeededEntries() || (acceptsLoss && !hasMessagesBefore(directory, damage)))
                     ? file
                     : StoredFiles.NO_FILE;
         }
         return StoredFiles.NO_FILE;
+    }
+
+    private static boolean hasMessagesBefore(final Path directory, final DamagedLogException damage) {
+        final boolean[] found = {false};
+        if (damage.hasIntactStart()) {
+            LogSurvey.of(new ChronicleFiles(directory, Origin.COPY))
+                    .visitEntries(
+                            1,
+                            damage.lastIntactIndex(),
+                            (entry, superseded) -> found[0] |= RecordKind.isMessageOrCopy(entry.kind()));
+        }
+        return found[0];
     }
 
     /** Whether zeros after the damage end exactly where a step of {@link OldFiles} ends, and data follows. */

@@ -59,6 +59,7 @@ final class CopyDetector {
 
     private static final String UNKNOWN = "unknown";
     private static final String RUNNING = "running\n";
+    private static final String STOPPED = "shut down\n";
     private static final Pattern TEXT =
             Pattern.compile("(?:" + UNKNOWN + "|(\\d{1,12})\\.(\\d{9}))\n.*", Pattern.DOTALL);
     private static final Pattern FILE_CREATED = Pattern.compile("(?m)^file (\\d{1,12})\\.(\\d{9})$");
@@ -142,8 +143,17 @@ final class CopyDetector {
 
     /** Whether the node that wrote the BIRTH file had not shut down, so that retention may have been deleting files. */
     boolean isOfRunningNode() {
+        return says(RUNNING);
+    }
+
+    /** Whether that node had shut down. The BIRTH file of version 0.3 or earlier says neither. */
+    boolean isOfStoppedNode() {
+        return says(STOPPED);
+    }
+
+    private boolean says(final String line) {
         try (InputStream file = Files.newInputStream(path)) {
-            return new String(file.readNBytes(MAX_BYTES), US_ASCII).contains(RUNNING);
+            return new String(file.readNBytes(MAX_BYTES), US_ASCII).contains(line);
         } catch (final IOException e) {
             throw failed("read", e);
         }
@@ -239,7 +249,7 @@ final class CopyDetector {
                             ? ""
                             : "file " + text(creationTimes.of(logFile(anchor))) + "\n");
             final ByteBuffer text =
-                    ByteBuffer.wrap((content + (isStopping ? "" : RUNNING) + EXPLANATION).getBytes(US_ASCII));
+                    ByteBuffer.wrap((content + (isStopping ? STOPPED : RUNNING) + EXPLANATION).getBytes(US_ASCII));
             while (text.hasRemaining()) {
                 channel.write(text);
             }

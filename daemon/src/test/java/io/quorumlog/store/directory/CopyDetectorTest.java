@@ -102,6 +102,19 @@ class CopyDetectorTest {
         assertEquals(Origin.CREATION_TIME_UNKNOWN, note(known, none).origin(), "by an older Java");
     }
 
+    @Test
+    void notesWhetherItsNodeIsRunning() {
+        final CopyDetector note = note(directory, file -> BORN);
+        note.recreate(NONE);
+        assertTrue(note.isOfRunningNode());
+        assertFalse(note.isOfStoppedNode());
+
+        note.renewAtEnd(NONE);
+
+        assertFalse(note.isOfRunningNode());
+        assertTrue(note.isOfStoppedNode());
+    }
+
     /** As Windows does. */
     @Test
     void birthThatAFileHasFromTheOneBeforeItIsNone() {
