@@ -28,7 +28,7 @@ final class AssumedTrim {
         if (isUnconfirmed()) {
             LOG.warn(
                     "entries up to {} are missing, and count as trimmed: data-dir is a copy of a running node, whose retention"
-                            + " seems to have deleted them during the copy; if that is right, TRIM {} confirms it",
+                            + " seems to have deleted them during the copy; this warning ends with the next trim to an index above {}",
                     missingUpTo,
                     missingUpTo + 1);
         }

@@ -52,12 +52,16 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
     /** Prints a line if the log's oldest entries are gone although it does not show that they were trimmed. */
     static void describeAssumedStart(final Writer output, final LogSurvey survey) throws IOException {
         if (survey.isStartAssumed()) {
-            line(
-                    output,
-                    "beware",
-                    "entries before " + survey.firstIndex()
-                            + " are missing, and count as trimmed: either retention deleted them while this copy was taken, or the copy is incomplete");
+            describeAssumedStart(output, survey.firstIndex());
         }
+    }
+
+    static void describeAssumedStart(final Writer output, final long firstIndex) throws IOException {
+        line(
+                output,
+                "beware",
+                "entries before " + firstIndex
+                        + " are missing, and count as trimmed: either retention deleted them while this copy was taken, or the copy is incomplete");
     }
 
     /** Prints one name and value of the report. */
@@ -73,6 +77,13 @@ public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump
                 final LogSurvey survey = directory.survey(false);
                 final Path repair = directory.pendingRepair();
                 if (survey.damage() != null) {
+                    if (directory.isCopy(survey) && directory.survey(true).damage() == null) {
+                        line(
+                                output,
+                                "beware",
+                                "the later files are intact, but only " + OfflineFlags.SURVIVOR
+                                        + " keeps them: to recover a cluster from this copy, run it before any start");
+                    }
                     throw damage(survey, repair);
                 }
                 line(output, "data-dir", dataDir.toString());

@@ -38,6 +38,9 @@ public record TrustCopy(Path dataDir) implements OfflineTask {
             opened.finishStart();
             OfflineTask.line(output, "node", Integer.toString(copied.nodeId()));
             OfflineTask.line(output, "entries", "up to " + log.lastIndex());
+            if (opened.isStartAssumed() && log.nextFirstIndex() <= log.baseIndex()) {
+                OfflineTask.describeAssumedStart(output, log.baseIndex() + 1);
+            }
             if (log.membership() != null && log.membership().isChanged()) {
                 OfflineTask.line(
                         output,
