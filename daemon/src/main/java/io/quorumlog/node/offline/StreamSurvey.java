@@ -62,7 +62,7 @@ public final class StreamSurvey {
      * @param log a log that is not empty, and has an intact start
      * @return null if it lacks none
      */
-    static @Nullable String missing(final LogSurvey log) {
+    public static @Nullable String missing(final LogSurvey log) {
         if (log.level() < Level.STREAMS || !log.lacksNeededEntries()) {
             return null;
         }

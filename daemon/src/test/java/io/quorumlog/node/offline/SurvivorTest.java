@@ -201,9 +201,17 @@ final class SurvivorTest {
             follower.settle();
         }
 
+        assertContains(
+                "lacks all streams",
+                assertThrows(StorageException.class, this::verify).getMessage());
+        ChangedLog.turnIntoCopy(directory);
+        assertContains(
+                "lacks all streams",
+                assertThrows(StorageException.class, () -> run(new TrustCopy(directory)))
+                        .getMessage());
         assertContains("missing           all streams, messages and consumer groups", survive(SETTING));
         final String complete = run(new Survivor(leaderDirectory, SETTING, CLUSTER_ID, InputStream.nullInputStream()));
-        assertFalse(complete.contains("streams are lost"), complete);
+        assertFalse(complete.contains("\nmissing "), complete);
     }
 
     private static void appendNumber(final TrimmedLog node, final byte kind, final long value, final int length) {
