@@ -28,12 +28,12 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
-import io.quorumlog.stream.Cleaner;
-import io.quorumlog.stream.Groups;
 import io.quorumlog.stream.IdmpSweeper;
-import io.quorumlog.stream.LagSurvey;
-import io.quorumlog.stream.StreamJanitor;
+import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.StreamSweeper;
+import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.Checkpointer;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -79,10 +79,10 @@ public final class Replica implements ReplicaPort {
     private final Proposer proposer;
     private final Checkpointer checkpointer;
     private final Streams streams;
-    private final StreamJanitor janitor;
+    private final StreamSweeper sweeper;
     private final Cleaner cleaner;
     private final IdmpSweeper idmpSweeper;
-    private final LagSurvey lagSurvey;
+    private final LagCollector lagSurvey;
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
@@ -165,12 +165,12 @@ public final class Replica implements ReplicaPort {
         log.listen(table);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
-        janitor = new StreamJanitor(raft, log, table, streams, surroundings::onMessagesMissing);
+        sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
         final DiskPressure disks = retention.disks();
         cleaner = new Cleaner(
-                raft, log, table, proposer, streams, janitor, disks::isAnyNearlyFull, disks::isTooFullForCopies);
+                raft, log, table, proposer, streams, sweeper, disks::isAnyNearlyFull, disks::isTooFullForCopies);
         checkpointer =
-                new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, janitor::oldestLiveIndex);
+                new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, sweeper::oldestLiveIndex);
         idmpSweeper = new IdmpSweeper(raft, table, proposer, streams);
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
@@ -195,7 +195,7 @@ public final class Replica implements ReplicaPort {
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
-        lagSurvey = new LagSurvey(raft, log, table.rows(), streams);
+        lagSurvey = new LagCollector(raft, log, table.rows(), streams);
         measures = new ReplicaMetrics(config, raft, lagSurvey);
         followMembership();
     }
@@ -384,7 +384,7 @@ public final class Replica implements ReplicaPort {
         raft.fireTimers();
         table.onIteration();
         idmpSweeper.onIteration(nowNs);
-        janitor.onIteration(nowNs);
+        sweeper.onIteration(nowNs);
         cleaner.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         lagSurvey.onIteration(nowNs);
@@ -456,7 +456,7 @@ public final class Replica implements ReplicaPort {
     public long deadlineNs() {
         if (table.isLoading()
                 || checkpointer.isBusy()
-                || janitor.isBusy()
+                || sweeper.isBusy()
                 || cleaner.isBusy()
                 || idmpSweeper.isBusy()) {
             return nowNs;

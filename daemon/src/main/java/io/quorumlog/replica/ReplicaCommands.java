@@ -184,7 +184,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long commitIndex() {
-        return proposer.draft().isOpen() ? Long.MAX_VALUE : raft.commitIndex();
+        return proposer.staged().isOpen() ? Long.MAX_VALUE : raft.commitIndex();
     }
 
     @Override
@@ -269,7 +269,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long confirmedRead() {
-        if (proposer.draft().isOpen()) {
+        if (proposer.staged().isOpen()) {
             return Long.MAX_VALUE;
         }
         final long read = raft.confirmedRead();

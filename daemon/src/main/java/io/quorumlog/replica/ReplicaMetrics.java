@@ -7,19 +7,19 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
-import io.quorumlog.stream.LagSurvey;
+import io.quorumlog.stream.LagCollector;
 
 /** Samples the Raft core once per loop iteration for metrics that STATUS does not show. Allocates only when queried. */
 final class ReplicaMetrics {
     private final Raft raft;
     private final int memberId;
     private final CommitTimes times;
-    private final LagSurvey lags;
+    private final LagCollector lags;
     private Membership members;
     private int lastLeaderId = Raft.NONE;
     private long leaderChangesTotal;
 
-    ReplicaMetrics(final ReplicaConfig config, final Raft raft, final LagSurvey lags) {
+    ReplicaMetrics(final ReplicaConfig config, final Raft raft, final LagCollector lags) {
         this.raft = raft;
         this.lags = lags;
         memberId = config.memberId();

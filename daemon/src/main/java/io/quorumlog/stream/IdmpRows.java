@@ -3,6 +3,8 @@ package io.quorumlog.stream;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;

@@ -1,6 +1,12 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.group.GroupKey;
+import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import org.agrona.collections.Long2LongCounterMap;

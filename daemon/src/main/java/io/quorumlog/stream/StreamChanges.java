@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
 

@@ -5,6 +5,10 @@ import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamIndex;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.NativeMemory;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -24,7 +28,7 @@ public final class StreamWriter {
     private static final int INDEX_ALLOWANCE_BYTES = 32 * 1024;
 
     /** Larger messages are assembled outside the heap, which connections may have filled. */
-    static final int SMALL_MESSAGE_BYTES = 64 * 1024;
+    public static final int SMALL_MESSAGE_BYTES = 64 * 1024;
 
     private final ReplicaLog log;
     private final Proposer proposer;
@@ -41,10 +45,10 @@ public final class StreamWriter {
     private final UnsafeBuffer type = new UnsafeBuffer(new byte[1]);
 
     /** No stream expires before this, as far as this leader has set or seen. */
-    long nextExpiryMs;
+    public long nextExpiryMs;
 
     /** How often this member has stored or deleted streams. Changes to their groups do not count. */
-    long changes;
+    public long changes;
 
     StreamWriter(
             final ReplicaLog log,
@@ -92,7 +96,7 @@ public final class StreamWriter {
     }
 
     /** Makes {@link #message()} large enough. */
-    void chooseBuffer(final int payloadLength) {
+    public void chooseBuffer(final int payloadLength) {
         message = payloadLength <= SMALL_MESSAGE_BYTES ? smallMessage : largeMessage();
     }
 
@@ -169,7 +173,7 @@ public final class StreamWriter {
     }
 
     /** See {@link StreamIndex#remove}. The message is not the first live one. */
-    void removeInner(final long rank, final long lostUpTo) {
+    public void removeInner(final long rank, final long lostUpTo) {
         stream.length -= index.remove(stream, rank, lostUpTo);
         stream.oldestIndex = StreamRow.UNKNOWN;
     }
@@ -234,7 +238,7 @@ public final class StreamWriter {
     }
 
     /** Deletes {@link ReplicatedTable#REPAIR_ROW}, if that can be appended now. */
-    void endRepair() {
+    public void endRepair() {
         if (reserve(TableEntry.EFFECT_HEADER_LENGTH + 1)) {
             type.putByte(0, ReplicatedTable.REPAIR_ROW);
             proposer.clear(type, 1);

@@ -2,6 +2,11 @@ package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.StreamIndex;
+import io.quorumlog.stream.index.StreamReader;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
@@ -118,17 +123,17 @@ public final class Streams {
     }
 
     /** Selects the stream in a row of the table. */
-    void selectRow(final Row found) {
+    public void selectRow(final Row found) {
         stream.buffer.putBytes(0, found.buffer(), found.keyOffset(), found.keyLength());
         stream.keyLength = found.keyLength();
         stream.decodeValue(found);
     }
 
-    boolean isDue(final long expiresAtMs) {
+    public boolean isDue(final long expiresAtMs) {
         return mayExpire && expiresAtMs != 0 && expiresAtMs < nowMs();
     }
 
-    boolean deleteIfExpired() {
+    public boolean deleteIfExpired() {
         if (!isDue(stream.expiresAtMs) || !writer.reserve(writer.deleteBytes())) {
             return false;
         }
@@ -177,7 +182,7 @@ public final class Streams {
         return watches;
     }
 
-    StreamIndex index() {
+    public StreamIndex index() {
         return index;
     }
 

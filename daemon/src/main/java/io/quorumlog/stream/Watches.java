@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
@@ -91,7 +92,7 @@ public final class Watches {
     }
 
     private void count(final Key key) {
-        proposer.draft().unlessDiscarded(() -> key.changes++);
+        proposer.staged().unlessDiscarded(() -> key.changes++);
     }
 
     private ByteBuffer selectedKey() {

@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.table.RowMap;
 
 /**

@@ -28,7 +28,7 @@ public final class Proposer {
     private final Raft raft;
     private final ReplicaLog log;
     private final ReplicatedTable table;
-    private final Draft draft;
+    private final StagedBatch staged;
     private final TableEntryBuilder effects = new TableEntryBuilder();
     private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
@@ -39,12 +39,12 @@ public final class Proposer {
         this.raft = raft;
         this.log = log;
         this.table = table;
-        draft = new Draft(this, log, table);
+        staged = new StagedBatch(this, log, table);
     }
 
     /** While it is open, it takes all entries and changes, and no batch is open. */
-    public Draft draft() {
-        return draft;
+    public StagedBatch staged() {
+        return staged;
     }
 
     /** Appends a client entry that needs no batch. Returns its index, or {@link Raft#NOT_ACCEPTED}. */
@@ -70,7 +70,7 @@ public final class Proposer {
             return true;
         }
         endBatch();
-        if (draft.isOpen()) {
+        if (staged.isOpen()) {
             return raft.acceptsProposals();
         }
         if (!prepare(effectBytes > 0)) {
@@ -148,8 +148,8 @@ public final class Proposer {
      * @param payload this method fills in its first eight bytes
      */
     public long appendReferenced(final byte kind, final MutableDirectBuffer payload, final int length) {
-        if (draft.isOpen()) {
-            return draft.append(kind, payload, length);
+        if (staged.isOpen()) {
+            return staged.append(kind, payload, length);
         }
         payload.putLong(0, log.lastClientIndex(), LITTLE_ENDIAN);
         return raft.proposeInBatch(kind, true, payload, 0, length);
@@ -157,8 +157,8 @@ public final class Proposer {
 
     /** Inserts or replaces the row whose key and value are at the start of {@code row}. */
     public void put(final DirectBuffer row, final int keyLength, final int valueLength) {
-        if (draft.isOpen()) {
-            draft.put(row, keyLength, valueLength);
+        if (staged.isOpen()) {
+            staged.put(row, keyLength, valueLength);
             return;
         }
         effects.put(row, keyLength, valueLength);
@@ -166,8 +166,8 @@ public final class Proposer {
     }
 
     public void delete(final DirectBuffer key, final int keyLength) {
-        if (draft.isOpen()) {
-            draft.delete(key, keyLength);
+        if (staged.isOpen()) {
+            staged.delete(key, keyLength);
             return;
         }
         effects.add(TableEntry.DELETE, key, 0, keyLength, 0);
@@ -176,8 +176,8 @@ public final class Proposer {
 
     /** Deletes all rows whose key starts with these bytes. */
     public void clear(final DirectBuffer prefix, final int length) {
-        if (draft.isOpen()) {
-            draft.clear(prefix, length);
+        if (staged.isOpen()) {
+            staged.clear(prefix, length);
             return;
         }
         effects.add(TableEntry.CLEAR, prefix, 0, length, 0);
@@ -186,8 +186,8 @@ public final class Proposer {
 
     /** Overwrites the beginning of a row's value. */
     public void patch(final Row row, final DirectBuffer value, final int length) {
-        if (draft.isOpen()) {
-            draft.patch(row, value, length);
+        if (staged.isOpen()) {
+            staged.patch(row, value, length);
             return;
         }
         effects.add(TableEntry.PATCH, row.buffer(), row.keyOffset(), row.keyLength(), length);

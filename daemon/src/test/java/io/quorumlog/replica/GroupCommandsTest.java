@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.quorumlog.seeds.Seeds;
-import io.quorumlog.stream.Groups;
+import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.TableLimits;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

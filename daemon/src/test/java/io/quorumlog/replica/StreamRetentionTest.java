@@ -11,7 +11,7 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.ScriptedCluster.Member;
-import io.quorumlog.stream.StreamRow;
+import io.quorumlog.stream.index.StreamRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

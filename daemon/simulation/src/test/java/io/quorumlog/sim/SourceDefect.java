@@ -611,7 +611,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.GROUP_BLOCK + 1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
-            "stream/GroupWriter.java",
+            "stream/group/GroupWriter.java",
             "if (isTracked) {",
             "if (isTracked && count == 0) {"),
     TRANSACTION_IN_SEVERAL_BATCHES(
@@ -620,7 +620,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.TRANSACTION_BLOCK + 1,
             100,
             Set.of("TransactionsAreAtomic", "StreamsAreLinearizable"),
-            "table/Draft.java",
+            "table/StagedBatch.java",
             "for (final Entry entry : entries) {",
             "for (final Entry entry : entries) { proposer.endBatch(); proposer.reserve(entries.size(), payloadBytes, effectBytes);"),
     TRANSACTION_WHOSE_ROWS_ARRIVE_APART(
@@ -629,7 +629,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.TRANSACTION_BLOCK + 1,
             100,
             Set.of("TransactionsAreAtomic", "StreamsAreLinearizable"),
-            "table/Draft.java",
+            "table/StagedBatch.java",
             "after.forEach(this::proposeRow);",
             "after.forEach((key, state) -> { proposer.reserve(0, 0, effectBytes); proposeRow(key, state); proposer.endBatch(); });"),
     IFLAST_THAT_IS_CHECKED_WITHIN_A_TRANSACTION(
@@ -683,7 +683,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "stream/StreamTree.java",
+            "stream/index/StreamTree.java",
             "rank + list.count(slot) <= first",
             "false"),
     FILE_THAT_IS_DELETED_UNDER_A_REPLY(
@@ -692,7 +692,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("Liveness"),
-            "command/stream/reply/PlannedReply.java",
+            "command/reply/PlannedReply.java",
             "return areMessagesLost() ? NEVER : pinnedIndex;",
             "return NEVER;"),
     TABLE_THAT_IS_READY_WITHOUT_ITS_MESSAGES(
@@ -710,7 +710,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("MessagesAreKept"),
-            "stream/StreamJanitor.java",
+            "stream/cleaner/StreamSweeper.java",
             "oldest = 0;",
             ""),
     NODE_CACHE_THAT_IGNORES_THE_TERM(
@@ -719,7 +719,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "stream/StreamReader.java",
+            "stream/index/StreamReader.java",
             " || cached.term != term",
             ""),
     READER_THAT_IS_NEVER_WOKEN(
@@ -755,7 +755,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("MessagesAreKept"),
-            "stream/StreamJanitor.java",
+            "stream/cleaner/StreamSweeper.java",
             "stream.oldestIndex = oldestMessage.search(stream);",
             "stream.oldestIndex = streams.tree().find(stream.trimmed);"),
     SEARCH_THAT_SKIPS_A_PARTLY_TRIMMED_NODE(
@@ -764,7 +764,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("MessagesAreKept", Frames.OWN_CHECK),
-            "stream/OldestMessage.java",
+            "stream/index/OldestMessage.java",
             "if (trimmed == 0) {",
             "if (trimmed > 0 && oldest < Long.MAX_VALUE) { return oldest; } if (trimmed == 0) {"),
     MOVE_THAT_FORGETS_THE_OTHER_MESSAGES(
@@ -773,7 +773,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("PointersResolve"),
-            "stream/MessageMover.java",
+            "stream/cleaner/MessageMover.java",
             "index.appendNode(child), child.oldest())",
             "index.appendNode(child), child.oldest(0))"),
     DELETION_THAT_FORGETS_THE_OLDEST_MESSAGE(
@@ -782,7 +782,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("PointersResolve"),
-            "stream/StreamIndex.java",
+            "stream/index/StreamIndex.java",
             "count - removed, child.oldest())",
             "count - removed, child.oldest(0))"),
     MOVE_THAT_DOES_NOT_STORE_ITS_PATH(
@@ -791,7 +791,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("StreamsAreLinearizable"),
-            "stream/MessageMover.java",
+            "stream/cleaner/MessageMover.java",
             "index.store(stream, level, list);",
             ""),
     MOVE_THAT_ENTERS_A_TRIMMED_NODE(
@@ -800,7 +800,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of(Frames.OWN_CHECK),
-            "stream/MessageMover.java",
+            "stream/cleaner/MessageMover.java",
             "trimmed - list.totalBefore(slot), oldest",
             "0, oldest"),
     MOVE_BEYOND_THE_TRIM_POINT(
@@ -809,7 +809,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("PointersResolve"),
-            "stream/MessageMover.java",
+            "stream/cleaner/MessageMover.java",
             "list.index(slot) < target",
             "true"),
     CLEANER_THAT_NEVER_MOVES(
@@ -818,7 +818,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("Liveness"),
-            "stream/CleanerBudget.java",
+            "stream/cleaner/CleanerBudget.java",
             "(target <= waivedBefore || credit > 0)",
             "false"),
     ALL_THAT_SHOWS_COPIES(

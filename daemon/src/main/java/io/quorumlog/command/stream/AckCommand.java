@@ -4,9 +4,9 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.GroupWriter;
-import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.index.StreamId;
 
 /** XACK. It is pipelined, and allocates only for an error. */
 public final class AckCommand {

@@ -2,7 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.index.StreamId;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 

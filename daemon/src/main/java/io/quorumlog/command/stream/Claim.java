@@ -3,17 +3,17 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.reply.MessageList;
 import io.quorumlog.command.stream.reply.DeliveryReply;
 import io.quorumlog.command.stream.reply.EncodedReply;
-import io.quorumlog.command.stream.reply.IdList;
-import io.quorumlog.command.stream.reply.MessageList;
 import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.GroupWriter;
-import io.quorumlog.stream.Groups;
-import io.quorumlog.stream.StreamId;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** What XCLAIM and XAUTOCLAIM share: giving the selected group's idle messages to a consumer, and dropping deleted ones. */

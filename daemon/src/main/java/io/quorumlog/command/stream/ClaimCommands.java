@@ -3,12 +3,12 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.stream.reply.MessageRange;
+import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.PendingCursor;
-import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.StreamId;
 import org.jspecify.annotations.Nullable;
 
 /** XCLAIM and XAUTOCLAIM. */

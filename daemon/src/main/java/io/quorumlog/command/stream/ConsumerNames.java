@@ -1,7 +1,7 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.command.Replies;
-import io.quorumlog.stream.Groups;
+import io.quorumlog.stream.group.Groups;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Writes the consumers' names for a list of one group's pending messages, in which neighbours mostly have the same one. */

@@ -5,9 +5,9 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Progress;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.StreamId;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 
 /**
  * XDEL, DEL and UNLINK. A batch must fit a peer frame, so a request with many arguments runs in parts, one per iteration.

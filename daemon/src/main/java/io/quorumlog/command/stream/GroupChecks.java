@@ -3,8 +3,8 @@ package io.quorumlog.command.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.stream.Groups;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.Groups;
 import org.jspecify.annotations.Nullable;
 
 /** The lookups, limits and errors that the commands of consumer groups share. Frameworks compare the texts with Redis'. */

@@ -4,11 +4,11 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.GroupRow;
-import io.quorumlog.stream.GroupWriter;
-import io.quorumlog.stream.Groups;
-import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.StreamId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,19 +2,19 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.reply.MessageList;
+import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.command.stream.reply.DeliveryReply;
-import io.quorumlog.command.stream.reply.IdList;
-import io.quorumlog.command.stream.reply.MessageList;
-import io.quorumlog.command.stream.reply.MessageRange;
 import io.quorumlog.command.stream.reply.ReplyPlan;
-import io.quorumlog.stream.ConsumerRow;
-import io.quorumlog.stream.GroupWriter;
-import io.quorumlog.stream.Groups;
-import io.quorumlog.stream.PendingCursor;
-import io.quorumlog.stream.StreamId;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.Work;
+import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -265,7 +265,7 @@ final class GroupPoll {
         if (most > 0) {
             final StreamId from = groups.row().lastId().copy();
             from.increment();
-            final int count = writer.deliver(streams, most, !arguments.isNoAck, groups.nowMs());
+            final int count = writer.deliver(tree, streams.reader(), most, !arguments.isNoAck, groups.nowMs());
             addStream(source, parts)
                     .addMessages(new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, count, false));
             hasDelivered = true;

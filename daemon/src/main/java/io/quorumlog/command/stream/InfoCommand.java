@@ -4,12 +4,12 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
-import io.quorumlog.command.stream.reply.MessageRange;
+import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.command.stream.reply.ReplyPlan;
-import io.quorumlog.stream.StreamId;
-import io.quorumlog.stream.StreamRow;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** XINFO. */

@@ -9,8 +9,8 @@ import io.quorumlog.command.Outcome;
 import io.quorumlog.command.compat.GlobPattern;
 import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.StreamWriter;
+import io.quorumlog.stream.index.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -126,7 +126,7 @@ public final class KeyCommands {
             return Outcome.AFTER_APPENDS_RESUME;
         }
         final String name = request.command().name();
-        context.log().proposer().draft().unlessDiscarded(() -> context.audit(name));
+        context.log().proposer().staged().unlessDiscarded(() -> context.audit(name));
         return WriteReply.OK.queue(writer.endBatch(), 0, 0, context);
     }
 }

@@ -3,14 +3,14 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.command.stream.reply.EncodedReply;
-import io.quorumlog.command.stream.reply.MessageRange;
 import io.quorumlog.command.stream.reply.ReplyPlan;
-import io.quorumlog.stream.ConsumerRow;
-import io.quorumlog.stream.Groups;
-import io.quorumlog.stream.PendingCursor;
-import io.quorumlog.stream.StreamId;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.StreamId;
 import org.jspecify.annotations.Nullable;
 
 /** XPENDING. An instance holds one request's arguments. */

@@ -2,9 +2,9 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Progress;
-import io.quorumlog.command.stream.reply.IdList;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamTree;
 
 /**
  * Reads the index nodes for many IDs, as many per iteration as the budget of disk reads allows. The command then finds them

@@ -3,7 +3,7 @@ package io.quorumlog.command.stream;
 import io.quorumlog.command.BlockedReaders;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.stream.reply.PlannedReply;
+import io.quorumlog.command.reply.PlannedReply;
 import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.raft.Invariant;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.stream.StreamId;
-import io.quorumlog.stream.StreamTree;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n]} of XADD and XTRIM. Trimming is always exact and complete. */

@@ -46,7 +46,7 @@ public final class WaitCommand implements ActiveCommand {
         if (!context.isDraft()) {
             return log.commitIndex();
         }
-        return log.proposer().draft().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
+        return log.proposer().staged().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
     }
 
     /** Runs WAITAOF if {@code isForFlush}, and otherwise WAIT. */

@@ -13,15 +13,15 @@ import io.quorumlog.command.stream.TransactionConditions;
 import io.quorumlog.command.stream.reply.HeldReplies;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.stream.StreamReader;
 import io.quorumlog.stream.Work;
-import io.quorumlog.table.Draft;
+import io.quorumlog.stream.index.StreamReader;
+import io.quorumlog.table.StagedBatch;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link Draft}, and
+ * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link StagedBatch}, and
  * reply to {@link HeldReplies}. The draft is appended only if all of them have ended within the limits.
  */
 final class TransactionRun {
@@ -36,7 +36,7 @@ final class TransactionRun {
     private final ReplicatedLog log;
     private final Transaction transaction;
     private final TransactionCommands.Handlers handlers;
-    private final Draft draft;
+    private final StagedBatch draft;
     private final StreamReader reader;
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
@@ -50,7 +50,7 @@ final class TransactionRun {
         this.handlers = handlers;
         log = context.log();
         transaction = context.transaction();
-        draft = log.proposer().draft();
+        draft = log.proposer().staged();
         reader = log.streams().reader();
         lastStep = log.streams().work().steps() + Work.MAX_STEPS;
         requests = transaction.requests();
@@ -176,12 +176,12 @@ final class TransactionRun {
     }
 
     private @Nullable String brokenLimit() {
-        if (draft.effectBytes() > Draft.MAX_EFFECT_BYTES) {
-            return limit("the rows that a transaction changes are", Draft.MAX_EFFECT_BYTES);
+        if (draft.effectBytes() > StagedBatch.MAX_EFFECT_BYTES) {
+            return limit("the rows that a transaction changes are", StagedBatch.MAX_EFFECT_BYTES);
         }
         // A single part fits a batch, even if its message is larger than a batch of several.
-        if (draft.batchBytes() > Draft.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
-            return limit("the log entries of a transaction are", Draft.MAX_BATCH_BYTES);
+        if (draft.batchBytes() > StagedBatch.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
+            return limit("the log entries of a transaction are", StagedBatch.MAX_BATCH_BYTES);
         }
         if (replies.bytes() > MAX_REPLY_BYTES) {
             return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);

@@ -4,7 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.index.StreamId;
 import java.time.Instant;
 import org.agrona.DirectBuffer;
 

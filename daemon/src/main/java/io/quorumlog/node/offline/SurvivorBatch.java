@@ -9,7 +9,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
-import io.quorumlog.stream.StreamRow;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.writer.EndedWriters;

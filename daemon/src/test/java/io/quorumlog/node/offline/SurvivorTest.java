@@ -33,7 +33,7 @@ import io.quorumlog.store.directory.OpenedLog;
 import io.quorumlog.store.directory.RemovedMarker;
 import io.quorumlog.store.tail.CommittedTailer;
 import io.quorumlog.store.tail.TailException;
-import io.quorumlog.stream.StreamRow;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import java.io.ByteArrayInputStream;

@@ -7,6 +7,7 @@ import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.PendingReplies.Fate;
 import io.quorumlog.command.ReadMemory;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.reply.PlannedReply;
 
 /**
  * The reply to XREADGROUP or a claim. It waits in the connection's queue like that of any other change, so a message reaches

@@ -5,7 +5,7 @@ import io.quorumlog.command.Completion;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.stream.StreamId;
+import io.quorumlog.stream.index.StreamId;
 
 /**
  * The pipelined reply to an XADD whose idempotent ID is known. The first attempt may be uncommitted, and of an earlier term,

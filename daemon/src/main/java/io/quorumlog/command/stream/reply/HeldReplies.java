@@ -2,6 +2,7 @@ package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.reply.PlannedReply;
 import java.util.Arrays;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -2,6 +2,7 @@ package io.quorumlog.command.stream.reply;
 
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.reply.MessageRange;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
@@ -10,7 +11,7 @@ public final class ReplyPlan {
     /** An estimate of a step's heap, without its arrays. */
     public static final int STEP_BYTES = 160;
 
-    interface Step {
+    public interface Step {
         /** Writes at least a piece. The output has room. Returns whether the step is complete. */
         boolean write(CommandContext context);
 
@@ -46,7 +47,7 @@ public final class ReplyPlan {
         return addStep(range, range.snapshotBytes());
     }
 
-    ReplyPlan addStep(final Step step, final int arrayBytes) {
+    public ReplyPlan addStep(final Step step, final int arrayBytes) {
         bytes += STEP_BYTES + arrayBytes;
         hasMessages |= step.readsLog();
         steps.add(step);
@@ -72,7 +73,7 @@ public final class ReplyPlan {
      * Writes until the output is full or the iteration's disk reads are used up. If there is room, it always makes progress,
      * so that other readers can't starve it. Returns whether the reply is complete.
      */
-    boolean write(final CommandContext context) {
+    public boolean write(final CommandContext context) {
         if (hasMessages && context.output() instanceof HeldReplies held) {
             held.add(this);
             return true;

@@ -1,0 +1,136 @@
+package io.quorumlog.command.reply;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.stream.reply.IdText;
+import io.quorumlog.command.stream.reply.ReplyPlan;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+
+/** Writes the messages between two IDs of a stream's snapshot, each as {@code [ID, fields]}. */
+public final class MessageRange implements ReplyPlan.Step {
+    public static final StreamId LOWEST = new StreamId();
+    public static final StreamId HIGHEST = new StreamId().set(StreamId.MAX, StreamId.MAX);
+
+    private static final long NONE = 0;
+
+    private final byte[] snapshot;
+    private final StreamId from;
+    private final StreamId to;
+    private final long most;
+    private final boolean isReversed;
+    private boolean isArray = true;
+
+    private boolean isStarted;
+    private long nextRank;
+    private long left;
+
+    /** The log index of the message that is written in part, and how much of its record is done. */
+    private long openIndex = NONE;
+
+    private int openOffset;
+
+    /** Both IDs are included, and must not change. */
+    public MessageRange(
+            final byte[] snapshot, final StreamId from, final StreamId to, final long most, final boolean isReversed) {
+        this.snapshot = snapshot;
+        this.from = from;
+        this.to = to;
+        this.most = most;
+        this.isReversed = isReversed;
+    }
+
+    /** The first or last message of a stream that is not empty, without an array around it. */
+    public static MessageRange single(final byte[] snapshot, final boolean isLast) {
+        final MessageRange range = new MessageRange(snapshot, LOWEST, HIGHEST, 1, isLast);
+        range.isArray = false;
+        return range;
+    }
+
+    /** A live message, without an array around it. The ID must not change until it is written. */
+    static MessageRange single(final byte[] snapshot, final StreamId id) {
+        final MessageRange range = new MessageRange(snapshot, id, id, 1, false);
+        range.isArray = false;
+        return range;
+    }
+
+    @Override
+    public boolean readsLog() {
+        return true;
+    }
+
+    public int snapshotBytes() {
+        return snapshot.length;
+    }
+
+    @Override
+    public boolean write(final CommandContext context) {
+        final Streams streams = context.log().streams();
+        final StreamTree tree = streams.tree(snapshot);
+        if (!isStarted) {
+            start(tree, context.replies());
+        }
+        while (!isComplete()) {
+            if (openIndex == NONE) {
+                beginMessage(tree, context);
+            } else {
+                writeFields(streams.reader().message(openIndex, false), false, context);
+            }
+            if (context.output().room() == 0 || !streams.reader().maySeek()) {
+                break;
+            }
+        }
+        return isComplete();
+    }
+
+    private boolean isComplete() {
+        return left == 0 && openIndex == NONE;
+    }
+
+    private void start(final StreamTree tree, final Replies replies) {
+        final long low = from.isZero() ? tree.first() : tree.rankFrom(from);
+        final long high = tree.rankAfter(to);
+        isStarted = true;
+        nextRank = isReversed ? high - 1 : low;
+        left = Math.max(0, Math.min(Math.min(most, Integer.MAX_VALUE), high - low));
+        if (isArray) {
+            replies.arrayHeader((int) left);
+        }
+    }
+
+    private void beginMessage(final StreamTree tree, final CommandContext context) {
+        openIndex = tree.find(nextRank);
+        nextRank += isReversed ? -1 : 1;
+        left--;
+        final LogRecord message = context.log().streams().reader().message(openIndex, true);
+        Invariant.check(
+                tree.id().compare(MessageEntry.ms(message), MessageEntry.sequence(message)) == 0,
+                "a stream points to another message (index, ms)",
+                openIndex,
+                tree.id().ms());
+        context.replies().arrayHeader(2);
+        IdText.write(context.output(), tree.id().ms(), tree.id().sequence());
+        openOffset = MessageEntry.fieldsOffset(message);
+        writeFields(message, true, context);
+    }
+
+    /** A message that took several calls is verified again before its last piece, so a damaged one is never completed. */
+    private void writeFields(final LogRecord message, final boolean isVerified, final CommandContext context) {
+        final int end = message.length();
+        for (int room = context.output().room();
+                openOffset < end && room > 0;
+                room = context.output().room()) {
+            final int piece = Math.min(end - openOffset, room);
+            final LogRecord source = isVerified || openOffset + piece < end
+                    ? message
+                    : context.log().streams().reader().message(openIndex, true);
+            context.replies().bytes(source.buffer(), openOffset, piece);
+            openOffset += piece;
+        }
+        openIndex = openOffset == end ? NONE : openIndex;
+    }
+}

@@ -1,0 +1,134 @@
+package io.quorumlog.command.reply;
+
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.stream.reply.ReplyPlan;
+
+/**
+ * Holds a {@link ReplyPlan} until its owner knows that it is committed, and then writes it as the client accepts it. The
+ * files with its messages stay until then, even if the messages are deleted or moved.
+ */
+public class PlannedReply implements ActiveCommand {
+    public enum State {
+        WAITING,
+        WRITING,
+        OVER,
+        /** The connection is to be closed. */
+        BROKEN
+    }
+
+    public static final long NEVER = Long.MAX_VALUE;
+
+    public final CommandContext context;
+    public final ReplicatedLog log;
+
+    private ReplyPlan plan = new ReplyPlan();
+    private State state = State.WAITING;
+    private long pinnedIndex = NEVER;
+    private int heldBytes;
+    private boolean awaitsRoom;
+    private long pollNs = NEVER;
+
+    public PlannedReply(final CommandContext context) {
+        this.context = context;
+        log = context.log();
+    }
+
+    /** Takes a plan that was made from the current table, instead of any earlier one. */
+    public final void setPlan(final ReplyPlan newPlan) {
+        plan = newPlan;
+        pinnedIndex = plan.hasMessages() ? log.streams().neededFrom() : NEVER;
+    }
+
+    public final ReplyPlan plan() {
+        return plan;
+    }
+
+    /** The plan will not be written. */
+    public final void releaseFiles() {
+        pinnedIndex = NEVER;
+    }
+
+    /** Whether a snapshot has replaced the log, and with it the plan's messages. */
+    public final boolean areMessagesLost() {
+        return pinnedIndex <= log.baseIndex();
+    }
+
+    /** Sets its share of the memory for reads, until it ends. Returns false if there is not that much. */
+    public final boolean hold(final int bytes) {
+        final boolean isHeld = context.node().readMemory().resize(heldBytes, bytes);
+        heldBytes = isHeld ? bytes : heldBytes;
+        return isHeld;
+    }
+
+    public final boolean isWaiting() {
+        return state == State.WAITING;
+    }
+
+    /** Lets {@link #resume} write. All earlier replies must be written. */
+    public final void startWriting() {
+        state = State.WRITING;
+    }
+
+    @Override
+    public void resume() {
+        pollNs = NEVER;
+        if (state != State.WRITING) {
+            return;
+        }
+        if (areMessagesLost()) {
+            end(State.BROKEN);
+        } else if (!awaitsRoom && plan.write(context)) {
+            end(State.OVER);
+        } else {
+            awaitsRoom = awaitsRoom || context.output().room() == 0;
+            pollNs = awaitsRoom ? NEVER : log.nowNs() + 1;
+        }
+    }
+
+    /** Ends it without writing the plan. */
+    public final void cancel() {
+        end(State.OVER);
+    }
+
+    public void end(final State last) {
+        state = last;
+        hold(0);
+    }
+
+    @Override
+    public final void onClose() {
+        cancel();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return pollNs;
+    }
+
+    @Override
+    public final boolean isOver() {
+        return state == State.OVER;
+    }
+
+    @Override
+    public final boolean isMidReply() {
+        return state == State.WRITING;
+    }
+
+    @Override
+    public final boolean isBroken() {
+        return state == State.BROKEN;
+    }
+
+    @Override
+    public final long pinnedIndex() {
+        return areMessagesLost() ? NEVER : pinnedIndex;
+    }
+
+    @Override
+    public final void onRoom() {
+        awaitsRoom = false;
+    }
+}

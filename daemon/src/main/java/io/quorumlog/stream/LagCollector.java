@@ -1,0 +1,165 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.group.GroupKey;
+import io.quorumlog.stream.group.GroupRow;
+import io.quorumlog.stream.group.LagRanking;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It changes nothing, and
+ * never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown.
+ */
+public final class LagCollector {
+    private static final int ROWS_PER_SLICE = 512;
+    private static final long SLICE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** After a slice that used up the iteration's reads, so that a slow disk stays free for clients. */
+    private static final long READ_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long PASS_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long NONE = -1;
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final RowMap rows;
+    private final Streams streams;
+    private final Row row = new Row();
+    private final UnsafeBuffer streamKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+
+    /** The last visited group. Positions are keys, so they survive any change of the table. */
+    private final GroupRow group;
+
+    private LagRanking current = new LagRanking();
+    private LagRanking complete = new LagRanking();
+
+    /** Of the last visited stream; 0 between passes. */
+    private int streamKeyLength;
+
+    /** The number of that stream, if it may have more groups. */
+    private long unfinishedStream = NONE;
+
+    private int rowsLeft;
+    private long term = NONE;
+    private long completeTerm = NONE;
+    private long lastIndexAtStart;
+    private long notBeforeNs = Long.MIN_VALUE;
+
+    public LagCollector(final Raft raft, final ReplicaLog log, final RowMap rows, final Streams streams) {
+        this.raft = raft;
+        this.log = log;
+        this.rows = rows;
+        this.streams = streams;
+        group = new GroupRow(rows);
+    }
+
+    /** The result of the last pass; null unless this member leads and has one from its current term. */
+    public @Nullable GroupLags result() {
+        if (!isLeading()) {
+            return null;
+        }
+        if (streams.groups().total() == 0) {
+            return GroupLags.NONE;
+        }
+        return completeTerm == raft.term() ? complete.result() : null;
+    }
+
+    private boolean isLeading() {
+        return raft.role() == RoleKind.LEADER && streams.isReady();
+    }
+
+    /** Takes the next step, if one is due. No batch may be open. */
+    public void onIteration(final long nowNs) {
+        if (streams.groups().total() == 0) {
+            term = NONE;
+            completeTerm = NONE;
+            return;
+        }
+        if (nowNs < notBeforeNs || !isLeading()) {
+            return;
+        }
+        if (term != raft.term() || (streamKeyLength == 0 && lastIndexAtStart != log.lastIndex())) {
+            beginPass();
+        }
+        if (streamKeyLength == 0) {
+            return;
+        }
+        if (visitSlice()) {
+            notBeforeNs = nowNs + (streams.reader().maySeek() ? SLICE_PAUSE_NS : READ_PAUSE_NS);
+        } else {
+            endPass();
+            notBeforeNs = nowNs + PASS_PAUSE_NS;
+        }
+    }
+
+    private void beginPass() {
+        term = raft.term();
+        lastIndexAtStart = log.lastIndex();
+        streamKey.putByte(0, StreamRow.TYPE);
+        streamKeyLength = 1;
+        unfinishedStream = NONE;
+        current.clear();
+    }
+
+    private void endPass() {
+        final LagRanking previous = complete;
+        complete = current;
+        current = previous;
+        completeTerm = term;
+        streamKeyLength = 0;
+    }
+
+    /** Returns false if the pass is over. */
+    private boolean visitSlice() {
+        rowsLeft = ROWS_PER_SLICE;
+        if (unfinishedStream != NONE && rows.find(streamKey, 0, streamKeyLength, row)) {
+            streams.selectRow(row);
+            // A stream that was deleted and created again has another number.
+            if (streams.row().number == unfinishedStream && !visitGroups(group.key.findAfter())) {
+                return true;
+            }
+        }
+        unfinishedStream = NONE;
+        while (rowsLeft-- > 0) {
+            if (!rows.findAfter(streamKey, 0, streamKeyLength, row) || !StreamRow.isStream(row)) {
+                return false;
+            }
+            streamKeyLength = row.keyLength();
+            streamKey.putBytes(0, row.buffer(), row.keyOffset(), streamKeyLength);
+            streams.selectRow(row);
+            final long number = streams.row().number;
+            if (!visitGroups(group.key.begin(GroupKey.GROUP, number).findFrom())) {
+                unfinishedStream = number;
+                return true;
+            }
+        }
+        return true;
+    }
+
+    /** Visits the selected stream's groups from the found one on. Returns false if the slice must end. */
+    private boolean visitGroups(final boolean isFound) {
+        if (!isFound) {
+            return true;
+        }
+        final StreamTree tree = streams.tree();
+        do {
+            group.key.adopt();
+            group.decodeValue();
+            current.add(streams.row(), group, group.lag(tree));
+            if (--rowsLeft <= 0 || !streams.reader().maySeek()) {
+                return false;
+            }
+        } while (group.key.findAfter());
+        return true;
+    }
+}

@@ -1,0 +1,321 @@
+package io.quorumlog.stream.group;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamReader;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.RowMap;
+import org.agrona.DirectBuffer;
+
+/**
+ * Changes the {@linkplain Groups#select selected} group, on the leader. Does not allocate.
+ *
+ * <p>A change has four steps: {@link #reserve}, which alone can fail; the changes that it covers; {@link #store}; and
+ * {@link StreamWriter#endBatch}.
+ */
+public final class GroupWriter {
+    /** No reservation is larger, so that its effects fit one table entry. */
+    public static final int MAX_EFFECT_BYTES = 96 * 1024;
+
+    /** An upper bound on the effects of {@link #deleteGroups} and of {@link #deleteAllGroups}. */
+    public static final int DELETE_GROUPS_BYTES = 2 * (TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM);
+
+    private static final int STORE_BYTES = GroupRow.MAX_EFFECT_BYTES + 2 * ConsumerRow.STORE_BYTES;
+    private static final int FIXED_BYTES = STORE_BYTES + ConsumerRow.MAX_CREATE_BYTES;
+    private static final int ASSIGN_BYTES = PendingEditor.MAX_SET_BYTES + ConsumerRow.STORE_BYTES;
+    private static final int ACKNOWLEDGE_BYTES = PendingEditor.MAX_REMOVE_BYTES + ConsumerRow.STORE_BYTES;
+
+    /** Searches in the table that take about a millisecond. */
+    private static final int MAX_LOADS = 2048;
+
+    /** No log index needs more bits. */
+    private static final int INDEX_BITS = 48;
+
+    private final ReplicaLog log;
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final StreamRow stream;
+    private final GroupRow group;
+    private final ConsumerRow consumer;
+
+    /** The consumer that last lost a message, unless it is the one that gets messages. */
+    private final ConsumerRow loser;
+
+    private final GroupEffects effects;
+    private final PendingEditor editor;
+    private final GroupKey key;
+    private final StreamId position = new StreamId();
+    private boolean isConsumerActive;
+    private long numberedIndex;
+    private long numbersAtIndex;
+
+    GroupWriter(
+            final ReplicaLog log,
+            final RowMap rows,
+            final Proposer proposer,
+            final StreamRow stream,
+            final GroupRow group,
+            final ConsumerRow consumer) {
+        this.log = log;
+        this.rows = rows;
+        this.proposer = proposer;
+        this.stream = stream;
+        this.group = group;
+        this.consumer = consumer;
+        loser = new ConsumerRow(rows, group);
+        effects = new GroupEffects(proposer);
+        editor = new PendingEditor(rows, group, effects);
+        key = new GroupKey(rows);
+    }
+
+    void reset() {
+        editor.reset();
+    }
+
+    // Reservations. They assume the worst, and the usual effects are a hundredth of that.
+
+    /** For {@link #createStream} and {@link #create}. */
+    public static int createBytes() {
+        return TableEntry.EFFECT_HEADER_LENGTH + TableEntry.MAX_ROW_BYTES + GroupRow.MAX_EFFECT_BYTES;
+    }
+
+    /** For any change to the group and one consumer, and for delivering, assigning or acknowledging this many messages. */
+    public static int changeBytes(final long messages) {
+        return bytes(FIXED_BYTES, messages, ASSIGN_BYTES);
+    }
+
+    /** For acknowledging this many messages. */
+    public static int acknowledgeBytes(final long messages) {
+        return bytes(STORE_BYTES, messages, ACKNOWLEDGE_BYTES);
+    }
+
+    /** For deleting a consumer with this many pending messages. */
+    public static int deleteConsumerBytes(final long messages) {
+        return bytes(FIXED_BYTES, messages, PendingEditor.DELETE_BYTES);
+    }
+
+    private static int bytes(final int fixed, final long messages, final int each) {
+        return (int) Math.min(MAX_EFFECT_BYTES, fixed + Math.min(messages, MAX_EFFECT_BYTES) * each);
+    }
+
+    /** Returns false if Raft accepts nothing now. */
+    public boolean reserve(final int effectBytes) {
+        return effects.reserve(effectBytes);
+    }
+
+    /** Whether the reservation covers {@link #activateConsumer}, and another {@link #assign} or {@link #acknowledge}. */
+    public boolean mayAssign() {
+        return hasRoom(ASSIGN_BYTES + (isConsumerActive ? 0 : ConsumerRow.MAX_CREATE_BYTES));
+    }
+
+    /** Whether the reservation covers another {@link #acknowledge}. */
+    public boolean mayAcknowledge() {
+        return hasRoom(ACKNOWLEDGE_BYTES);
+    }
+
+    private boolean hasRoom(final int bytes) {
+        if (effects.room() - editor.unwrittenBytes() < STORE_BYTES + bytes) {
+            editor.flush(); // It takes far less than its upper bound.
+        }
+        return effects.room() - editor.unwrittenBytes() >= STORE_BYTES + bytes;
+    }
+
+    /** Whether the request may look for further pending messages in this iteration. */
+    public boolean maySearch() {
+        return editor.loads() < MAX_LOADS;
+    }
+
+    // Groups.
+
+    /** Gives the selected stream, which does not exist, a number. {@link StreamWriter#store} must follow. */
+    public void createStream() {
+        stream.number = newNumber();
+    }
+
+    /** The next log index, and above it a count that tells the number from that of a stream which a message creates. */
+    private long newNumber() {
+        // Only discarded staged batches can use up the count, and their numbers are free again.
+        numbersAtIndex = numberedIndex == log.lastIndex() ? numbersAtIndex % (-1L >>> INDEX_BITS) + 1 : 1;
+        numberedIndex = log.lastIndex();
+        return numbersAtIndex << INDEX_BITS | (numberedIndex + 1);
+    }
+
+    /** Creates and selects a group that does not exist. {@link #moveTo} must follow. */
+    public void create(final DirectBuffer name, final int offset, final int length) {
+        group.key.begin(GroupKey.GROUP, stream.number).add(name, offset, length);
+        group.streamNumber = stream.number;
+        group.number = newNumber();
+        group.pending = 0;
+        group.consumers = 0;
+        group.lastConsumer = 0;
+    }
+
+    public void moveTo(final StreamId lastId, final long entriesRead) {
+        group.lastId.set(lastId);
+        group.entriesRead = entriesRead;
+    }
+
+    /** Deletes the group with all its rows. Takes the place of {@link #store}. */
+    public void destroy() {
+        effects.delete(group.key);
+        effects.clear(key.begin(group, GroupKey.PENDING), GroupKey.OF_GROUP);
+    }
+
+    /** Deletes the selected stream's groups, within a reservation of {@link StreamWriter}. */
+    public void deleteGroups() {
+        if (rows.count(GroupKey.GROUP) > 0
+                && key.begin(GroupKey.GROUP, stream.number).findFrom()) {
+            clear(GroupKey.OF_STREAM);
+        }
+    }
+
+    /** The same for all streams. */
+    public void deleteAllGroups() {
+        clear(1);
+    }
+
+    private void clear(final int prefixLength) {
+        proposer.clear(key.begin(GroupKey.GROUP, stream.number).buffer, prefixLength);
+        proposer.clear(key.begin(GroupKey.CONTENT, stream.number).buffer, prefixLength);
+    }
+
+    public void store() {
+        editor.flush();
+        storeLoser();
+        if (isConsumerActive) {
+            consumer.store(effects);
+            isConsumerActive = false;
+        }
+        group.encodeValue();
+        effects.put(group.key, GroupRow.VALUE_LENGTH);
+    }
+
+    // Consumers. These methods concern the one that was selected by its name.
+
+    /** Makes the consumer the one that gets messages, and creates it if necessary. */
+    public void activateConsumer(final long nowMs) {
+        if (consumer.number == 0) {
+            group.consumers++;
+            consumer.create(++group.lastConsumer, nowMs, effects);
+        } else if (!isConsumerActive) {
+            storeLoser();
+            consumer.select(consumer.number); // It may have lost messages since it was selected.
+        }
+        consumer.seenMs = nowMs;
+        isConsumerActive = true;
+    }
+
+    /** Deletes as many of the consumer's pending messages as the reservation covers, and then the consumer, if it can. */
+    public boolean deleteConsumer() {
+        position.set(0, 0);
+        while (consumer.pending > 0 && effects.room() >= FIXED_BYTES + PendingEditor.DELETE_BYTES) {
+            final int length = editor.deleteRun(position, consumer.number);
+            Invariant.check(
+                    length > 0,
+                    "a consumer lacks pending messages (consumer, count)",
+                    consumer.number,
+                    consumer.pending);
+            consumer.pending -= length;
+            group.pending -= length;
+        }
+        isConsumerActive = consumer.pending > 0;
+        if (isConsumerActive) {
+            return false;
+        }
+        group.consumers--;
+        consumer.delete(effects);
+        return true;
+    }
+
+    // Pending messages.
+
+    /** Whether a message is pending. If so, the next two methods describe it. Needs no reservation. */
+    public boolean isPending(final StreamId id) {
+        return editor.find(id) != PendingEditor.NOBODY;
+    }
+
+    public long deliveredMs() {
+        return editor.deliveredMs();
+    }
+
+    public long deliveries() {
+        return editor.deliveries();
+    }
+
+    /**
+     * Delivers new messages to the active consumer, as many as the reservation and the reader allow. Returns their number.
+     *
+     * @param most at most the group's lag
+     * @param isTracked whether they become pending
+     */
+    public int deliver(
+            final StreamTree tree,
+            final StreamReader reader,
+            final int most,
+            final boolean isTracked,
+            final long nowMs) {
+        final long first = tree.rankAfter(group.lastId);
+        int count = 0;
+        for (; count < most && (count == 0 || reader.mayExtendChange()) && (!isTracked || mayAssign()); count++) {
+            tree.find(first + count);
+            moveTo(tree.id(), entriesReadWith(tree.id(), first + count == tree.first()));
+            if (isTracked) {
+                assign(tree.id(), nowMs, 1);
+            }
+        }
+        return count;
+    }
+
+    /** As in Redis, the count is unknown while a deleted message may lie ahead, until the group reaches the end. */
+    private long entriesReadWith(final StreamId id, final boolean isOldest) {
+        final boolean isPastDeletions = id.compare(stream.maxDeletedId) > 0;
+        if (isPastDeletions && group.entriesRead != GroupRow.UNKNOWN_ENTRIES_READ) {
+            return group.entriesRead + 1;
+        }
+        if (id.compare(stream.lastId) == 0) {
+            return stream.entriesAdded;
+        }
+        return isPastDeletions && isOldest ? stream.entriesAdded - stream.length + 1 : GroupRow.UNKNOWN_ENTRIES_READ;
+    }
+
+    /** Makes a message pending for the active consumer, whether or not it was pending. */
+    public void assign(final StreamId id, final long timeMs, final long deliveries) {
+        release(editor.find(id));
+        editor.set(id, consumer.number, timeMs, deliveries);
+        consumer.pending++;
+        group.pending++;
+    }
+
+    /** Removes a message that is pending. */
+    public void acknowledge(final StreamId id) {
+        release(editor.find(id));
+        editor.remove();
+    }
+
+    private void release(final long owner) {
+        if (owner == PendingEditor.NOBODY) {
+            return;
+        }
+        group.pending--;
+        if (isConsumerActive && owner == consumer.number) {
+            consumer.pending--;
+            return;
+        }
+        if (owner != loser.number) {
+            storeLoser();
+            loser.select(owner);
+        }
+        loser.pending--;
+    }
+
+    private void storeLoser() {
+        if (loser.number != PendingEditor.NOBODY) {
+            loser.store(effects);
+            loser.number = PendingEditor.NOBODY;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorumlog.stream.group;
+
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.RowMap;
+import org.agrona.DirectBuffer;
+
+/**
+ * The consumer groups of the {@linkplain Streams#select selected} stream. {@link #select} chooses the group that the other
+ * methods concern, until the end of the current request. The table must be ready.
+ */
+public final class Groups {
+    /** Of a group, and of a consumer. */
+    public static final int MAX_NAME_LENGTH = 256;
+
+    /** Per group, so that a consumer that never acknowledges does not fill the table for all others. */
+    public static final int MAX_PENDING = 100_000;
+
+    /** A time that is further ahead than this comes from a clock that had jumped. */
+    private static final long MAX_SKEW_MS = 60_000;
+
+    private final RowMap rows;
+    private final StreamRow stream;
+    private final GroupRow group;
+    private final ConsumerRow consumer;
+    private final PendingCursor pending;
+    private final GroupWriter writer;
+    private final GroupKey probe;
+    private long wallMs;
+
+    public Groups(final ReplicaLog log, final RowMap rows, final Proposer proposer, final StreamRow stream) {
+        this.rows = rows;
+        this.stream = stream;
+        group = new GroupRow(rows);
+        consumer = new ConsumerRow(rows, group);
+        pending = new PendingCursor(rows, group);
+        writer = new GroupWriter(log, rows, proposer, stream, group, consumer);
+        probe = new GroupKey(rows);
+    }
+
+    public void time(final long wallClockMs) {
+        wallMs = Math.max(0, wallClockMs);
+    }
+
+    /** The time of a delivery. It is not the log's, which would stand still after a jump of the clock was corrected. */
+    public long nowMs() {
+        return wallMs;
+    }
+
+    /** The time since a delivery or a consumer's last request. One far in the future counts as older than any other. */
+    public long idleMs(final long sinceMs) {
+        return sinceMs - wallMs > MAX_SKEW_MS ? wallMs : Math.max(0, wallMs - sinceMs);
+    }
+
+    /** The number of groups of all streams. */
+    public int total() {
+        return rows.count(GroupKey.GROUP);
+    }
+
+    /** The number of the selected stream's groups. */
+    public int count() {
+        int count = 0;
+        for (boolean has = probe.begin(GroupKey.GROUP, stream.number).findFrom(); has; has = probe.next()) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Selects a group, and returns whether it exists. */
+    public boolean select(final DirectBuffer name, final int offset, final int length) {
+        return length <= MAX_NAME_LENGTH
+                && adopt(group.key
+                        .begin(GroupKey.GROUP, stream.number)
+                        .add(name, offset, length)
+                        .find());
+    }
+
+    /** Selects the first group in the order of names. Returns false if there is none. */
+    public boolean first() {
+        return adopt(group.key.begin(GroupKey.GROUP, stream.number).findFrom());
+    }
+
+    /** Selects the next group. Returns false if there is none. */
+    public boolean next() {
+        return adopt(group.key.findAfter());
+    }
+
+    private boolean adopt(final boolean isFound) {
+        writer.reset();
+        if (isFound) {
+            group.streamNumber = stream.number;
+            group.key.adopt();
+            group.decodeValue();
+        }
+        return isFound;
+    }
+
+    public GroupRow row() {
+        return group;
+    }
+
+    public ConsumerRow consumer() {
+        return consumer;
+    }
+
+    public PendingCursor pending() {
+        return pending;
+    }
+
+    public GroupWriter writer() {
+        return writer;
+    }
+}

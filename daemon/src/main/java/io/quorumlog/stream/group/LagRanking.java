@@ -1,0 +1,72 @@
+package io.quorumlog.stream.group;
+
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.index.StreamRow;
+import java.util.Arrays;
+
+/** Sums up groups, and remembers those with the largest backlog. Only {@link #result} allocates. */
+public final class LagRanking {
+    /** In descending order. The last place is a spare, which the next group overwrites. */
+    private final Place[] places = new Place[GroupLags.MAX_LISTED + 1];
+
+    private int groups;
+    private long totalLag;
+    private long totalPending;
+
+    private static final class Place {
+        final byte[] stream = new byte[MessageEntry.MAX_NAME_LENGTH];
+        final byte[] name = new byte[Groups.MAX_NAME_LENGTH];
+        int streamLength;
+        int nameLength;
+        long lag;
+        long pending;
+
+        GroupLags.Group toGroup() {
+            return new GroupLags.Group(
+                    GroupLags.text(stream, streamLength), GroupLags.text(name, nameLength), lag, pending);
+        }
+    }
+
+    public LagRanking() {
+        Arrays.setAll(places, unused -> new Place());
+    }
+
+    public void clear() {
+        groups = 0;
+        totalLag = 0;
+        totalPending = 0;
+    }
+
+    /** The earlier group wins a tie, so that the same groups stay listed. */
+    public void add(final StreamRow stream, final GroupRow group, final long lag) {
+        int at = listed();
+        final Place place = places[at];
+        while (at > 0 && places[at - 1].lag + places[at - 1].pending < lag + group.pending) {
+            places[at] = places[at - 1];
+            at--;
+        }
+        places[at] = place;
+        place.streamLength = stream.nameLength();
+        stream.buffer.getBytes(StreamRow.NAME_OFFSET, place.stream, 0, place.streamLength);
+        place.nameLength = group.key.length - GroupKey.OF_STREAM;
+        group.key.buffer.getBytes(GroupKey.OF_STREAM, place.name, 0, place.nameLength);
+        place.lag = lag;
+        place.pending = group.pending;
+        groups++;
+        totalLag += lag;
+        totalPending += group.pending;
+    }
+
+    private int listed() {
+        return Math.min(groups, GroupLags.MAX_LISTED);
+    }
+
+    public GroupLags result() {
+        return new GroupLags(
+                groups,
+                totalLag,
+                totalPending,
+                Arrays.stream(places, 0, listed()).map(Place::toGroup).toList());
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorumlog.stream.group;
+
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.Varints;
+import io.quorumlog.table.RowMap;
+import java.util.function.LongPredicate;
+
+/**
+ * Reads the selected group's pending messages in the order of their IDs. A change to the table invalidates its position.
+ *
+ * <p>A row holds a <em>run</em>: neighbouring pending messages with the same consumer, delivery time and delivery count. Its
+ * key ends with its last ID. Its value is a list of {@link Varints}: those three numbers, and then the IDs, each as in
+ * {@link Pointers}. So a batch of messages takes about two bytes for each.
+ */
+public final class PendingCursor {
+    public static final long ANY_CONSUMER = 0;
+    public static final LongPredicate ANY_TIME = unused -> true;
+
+    public final GroupKey key;
+
+    private final GroupRow group;
+    private final Varints input = new Varints();
+    private final StreamId id = new StreamId();
+    private long consumer;
+    private long deliveredMs;
+    private long deliveries;
+    private long wantedConsumer;
+    private LongPredicate wantedTime = ANY_TIME;
+
+    public PendingCursor(final RowMap rows, final GroupRow group) {
+        this.group = group;
+        key = new GroupKey(rows);
+    }
+
+    /** Moves to the first message with at least this ID that passes both filters. Returns false if there is none. */
+    public boolean seek(final StreamId from, final long ofConsumer, final LongPredicate deliveredAt) {
+        boolean has = seekRun(from, ofConsumer, deliveredAt);
+        while (has && id.compare(from) < 0) {
+            has = next();
+        }
+        return has;
+    }
+
+    /** Like {@link #seek}, but moves to the start of that message's run. */
+    public boolean seekRun(final StreamId from, final long ofConsumer, final LongPredicate deliveredAt) {
+        wantedConsumer = ofConsumer;
+        wantedTime = deliveredAt;
+        key.begin(group, GroupKey.PENDING).add(from.ms()).add(from.sequence());
+        return key.findFrom() && (enterRun() || nextRun());
+    }
+
+    /** Moves to the next message that passes the filters. Returns false if there is none. */
+    public boolean next() {
+        return nextInRun() || nextRun();
+    }
+
+    /** Like {@link #next}, but skips the rest of the run, whose messages all have the same consumer. */
+    public boolean nextRun() {
+        while (key.next()) {
+            if (enterRun()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean enterRun() {
+        consumer = input.wrap(key.row.buffer(), key.row.valueOffset(), key.row.valueLength())
+                .next();
+        if (wantedConsumer != ANY_CONSUMER && consumer != wantedConsumer) {
+            return false;
+        }
+        deliveredMs = input.next();
+        deliveries = input.next();
+        id.set(0, 0);
+        return wantedTime.test(deliveredMs) && nextInRun();
+    }
+
+    public boolean nextInRun() {
+        if (!input.hasNext()) {
+            return false;
+        }
+        final long later = input.next();
+        id.set(id.ms() + later, input.next() + (later == 0 ? id.sequence() : 0));
+        return true;
+    }
+
+    /** Returns the highest pending ID, which must exist. Afterwards the cursor has no position. */
+    public StreamId highest() {
+        for (boolean has = key.begin(group, GroupKey.PENDING).findAfter(); has; has = key.next()) {
+            id.set(key.numberInRow(GroupKey.OF_KIND), key.numberInRow(GroupKey.OF_KIND + Long.BYTES));
+        }
+        return id;
+    }
+
+    /** Callers must not modify it. */
+    public StreamId id() {
+        return id;
+    }
+
+    /** See {@link ConsumerRow#select(long)}. */
+    public long consumer() {
+        return consumer;
+    }
+
+    public long deliveredMs() {
+        return deliveredMs;
+    }
+
+    public long deliveries() {
+        return deliveries;
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorumlog.stream.index;
+
+import java.util.Arrays;
+
+/** A list of IDs in one array. */
+public final class IdList {
+    public static final int BYTES_PER_ID = 2 * Long.BYTES;
+
+    private final StreamId view = new StreamId();
+    private long[] values = {};
+    private int size;
+
+    public int size() {
+        return size;
+    }
+
+    public void add(final StreamId id) {
+        if (2 * size == values.length) {
+            values = Arrays.copyOf(values, Math.max(16, 2 * values.length));
+        }
+        values[2 * size] = id.ms();
+        values[2 * size++ + 1] = id.sequence();
+    }
+
+    /** Valid until the next call. */
+    public StreamId get(final int position) {
+        return view.set(values[2 * position], values[2 * position + 1]);
+    }
+
+    /** Keeps the first IDs, and no spare room. */
+    public void truncate(final int newSize) {
+        size = newSize;
+        values = Arrays.copyOf(values, 2 * size);
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorumlog.stream.index;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Changes a stream's index: a tree whose nodes are log entries, and whose right edge is in the table. Level 0 of the edge
+ * is in the stream's row. Each higher level is a row {@code 'i' | stream number (8) | level (1)} of {@link Pointers}, unless
+ * it is empty. A full level becomes a node, and a pointer to it joins the level above. The caller reserves room, and stores
+ * the stream's row afterwards.
+ */
+public final class StreamIndex {
+    public static final byte TYPE = 'i';
+
+    private static final int KEY_LENGTH = 1 + Long.BYTES + 1;
+    private static final int DELETE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH;
+
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final StreamReader reader;
+    private final int fanOut;
+    private final UnsafeBuffer levelRow = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final UnsafeBuffer node = new UnsafeBuffer(new byte[Long.BYTES + TableEntry.MAX_ROW_BYTES]);
+    private final Row row = new Row();
+    private final Varints input = new Varints();
+    private final Pointers edge = new Pointers();
+
+    /** Copies of the nodes on the path to a message that is being removed. */
+    private final List<Pointers> path = new ArrayList<>();
+
+    public StreamIndex(final ReplicatedTable table, final Proposer proposer, final StreamReader reader) {
+        this.proposer = proposer;
+        this.reader = reader;
+        rows = table.rows();
+        fanOut = table.limits().fanOut();
+    }
+
+    /** An upper bound on a node's payload, and on the effect that stores a level. */
+    public int maxListBytes() {
+        return DELETE_BYTES + fanOut * Pointers.MAX_POINTER_BYTES;
+    }
+
+    /** An upper bound on the nodes that {@link #add} appends, and also on the levels that it stores. */
+    public int nodesForAdd(final StreamRow stream) {
+        return stream.newest.size() + 1 < fanOut ? 0 : stream.height + 1;
+    }
+
+    /** An upper bound on the effects of {@link #drop}, even after an {@link #add}. */
+    public static int dropBytes(final StreamRow stream) {
+        return (stream.height + 1) * DELETE_BYTES;
+    }
+
+    /** Lists the pointers of all levels, oldest first. */
+    public void readRoot(final StreamRow stream, final Pointers root) {
+        root.clear();
+        for (int level = stream.height; level > 0; level--) {
+            addLevel(stream, level, root);
+        }
+        root.addAll(stream.newest.list());
+    }
+
+    public void add(final StreamRow stream, final StreamId id, final long index) {
+        stream.newest.add(id.ms(), id.sequence(), index);
+        if (stream.newest.size() < fanOut) {
+            return;
+        }
+        Pointers list = stream.newest.list();
+        int level = 0;
+        while (list.size() >= fanOut) {
+            final long count = list.total();
+            final long oldest = list.oldest();
+            final long nodeIndex = appendNode(list);
+            store(stream, level, list.clear());
+            list = addLevel(stream, ++level, edge.clear());
+            list.add(id.ms(), id.sequence(), nodeIndex, count, oldest);
+        }
+        store(stream, level, list);
+        stream.height = Math.max(stream.height, level);
+    }
+
+    /**
+     * Removes a live message. Appends at most one node per level, and stores one level.
+     *
+     * @param lostUpTo a node up to this index is not read, but removed with all its messages
+     * @return the number of messages removed
+     */
+    public long remove(final StreamRow stream, final long rank, final long lostUpTo) {
+        long rest = rank;
+        for (int level = stream.height; level > 0; level--) {
+            final long total = addLevel(stream, level, edge.clear()).total();
+            if (rest < total) {
+                final long removed = removeBelow(edge, rest, lostUpTo, 0);
+                store(stream, level, edge);
+                return removed;
+            }
+            rest -= total;
+        }
+        return removeBelow(stream.newest.list(), rest, lostUpTo, 0);
+    }
+
+    private long removeBelow(final Pointers list, final long rank, final long lostUpTo, final int depth) {
+        int slot = 0;
+        long rest = rank;
+        while (rest >= list.count(slot)) {
+            rest -= list.count(slot++);
+        }
+        final long count = list.count(slot);
+        if (count == 1 || list.index(slot) <= lostUpTo) {
+            list.remove(slot);
+            return count;
+        }
+        if (depth == path.size()) {
+            path.add(new Pointers());
+        }
+        final Pointers child = path.get(depth).clear().addAll(reader.node(list.index(slot)));
+        final long removed = removeBelow(child, rest, lostUpTo, depth + 1);
+        // A node with one pointer is replaced by that pointer, so a count of 1 always means a message.
+        final int last = child.size() - 1;
+        final long index = last == 0 ? child.index(0) : appendNode(child);
+        list.set(slot, child.ms(last), child.sequence(last), index, count - removed, child.oldest());
+        return removed;
+    }
+
+    /** Removes all messages. */
+    public void drop(final StreamRow stream) {
+        for (int level = stream.height; level > 0; level--) {
+            store(stream, level, edge.clear());
+        }
+        stream.resetIndex();
+    }
+
+    public long appendNode(final Pointers list) {
+        return proposer.appendReferenced(RecordKind.NODE, node, list.encode(node, Long.BYTES));
+    }
+
+    public Pointers addLevel(final StreamRow stream, final int level, final Pointers target) {
+        return findLevel(stream, level)
+                ? target.addEncoded(input.wrap(row.buffer(), row.valueOffset(), row.valueLength()))
+                : target;
+    }
+
+    public void store(final StreamRow stream, final int level, final Pointers list) {
+        if (level == 0) {
+            return;
+        }
+        final boolean exists = findLevel(stream, level);
+        if (list.size() > 0) {
+            proposer.put(levelRow, KEY_LENGTH, list.encode(levelRow, KEY_LENGTH) - KEY_LENGTH);
+        } else if (exists) {
+            proposer.delete(levelRow, KEY_LENGTH);
+        }
+    }
+
+    /** Also leaves the key in {@link #levelRow}. */
+    private boolean findLevel(final StreamRow stream, final int level) {
+        levelRow.putByte(0, TYPE);
+        // The lowest byte comes first, because the table searches fastest if keys differ early.
+        levelRow.putLong(1, stream.number, LITTLE_ENDIAN);
+        levelRow.putByte(KEY_LENGTH - 1, (byte) level);
+        return rows.find(levelRow, 0, KEY_LENGTH, row);
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorumlog.stream.index;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.table.Proposer;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads messages and index nodes from the log. It caches nodes, and counts the reads that may have to wait for the disk, so
+ * that commands can pause before they delay a heartbeat.
+ */
+public final class StreamReader {
+    /** About 600 KiB when all are used. */
+    private static final int CACHE_BITS = 10;
+
+    /** A message that is at most this many entries from the previous one is cheap to find. */
+    private static final int NEAR_ENTRIES = 64;
+
+    /** Enough for a thousand consecutive messages. */
+    private static final int NODES_PER_CHANGE = 128;
+
+    private final ReplicaLog log;
+    private final Proposer proposer;
+    private final int seeksPerIteration;
+    private final EntryCursor messages = new EntryCursor(1);
+    private final EntryCursor nodes = new EntryCursor(1);
+    private final Varints input = new Varints();
+    private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
+    private final Pointers drafted = new Pointers();
+    private long seeks;
+    private long changes;
+    private long nodesOfChange;
+    private long nodeVisits;
+
+    /** Index and term identify an entry, so a node that another leader has replaced is never found. */
+    private static final class CachedNode {
+        final Pointers pointers = new Pointers();
+        long index;
+        long term;
+        // The node that this one has evicted, and during which change.
+        long evictedIndex;
+        long change;
+    }
+
+    public StreamReader(final ReplicaLog log, final Proposer proposer, final int seeksPerIteration) {
+        this.log = log;
+        this.proposer = proposer;
+        this.seeksPerIteration = seeksPerIteration;
+    }
+
+    public void onIteration() {
+        seeks = 0;
+    }
+
+    /** Allows more reads in this iteration; a negative number takes that back. */
+    public void allow(final int reads) {
+        seeks -= reads;
+    }
+
+    /** Whether a further lookup should start in this iteration. */
+    public boolean maySeek() {
+        return seeks < seeksPerIteration;
+    }
+
+    /** Starts a change that cannot pause, but may end early. */
+    public void beginChange() {
+        changes++;
+        nodesOfChange = 0;
+    }
+
+    /** Whether that change should take on a further message. Only its own reads count, so other clients can't shorten it. */
+    public boolean mayExtendChange() {
+        return nodesOfChange < NODES_PER_CHANGE;
+    }
+
+    public long nodeVisits() {
+        return nodeVisits;
+    }
+
+    /**
+     * The message at a log index, valid until the log is used again.
+     *
+     * @param isVerified false only for a message that the caller verifies at another time
+     */
+    public LogRecord message(final long index, final boolean isVerified) {
+        final boolean isFar = Math.abs(index - messages.index()) > NEAR_ENTRIES;
+        return read(messages, index, RecordKind.MESSAGE, isVerified, isFar);
+    }
+
+    /** The node at a log index, valid until the next call. Callers must not modify it. */
+    public Pointers node(final long index) {
+        nodeVisits++;
+        if (index > log.lastIndex() && proposer.staged().isOpen()) {
+            final DirectBuffer payload = proposer.staged().payload(index);
+            return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
+        }
+        checkStored(index);
+        final int slot = (int) ((index * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - CACHE_BITS));
+        CachedNode cached = cache[slot];
+        if (cached == null) {
+            cached = new CachedNode();
+            cache[slot] = cached;
+        }
+        final long term = log.termAt(index);
+        if (cached.index != index || cached.term != term) {
+            final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
+            input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
+            cached.pointers.clear().addEncoded(input);
+            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a
+            // change.
+            nodesOfChange += cached.change == changes && cached.evictedIndex == index ? 0 : 1;
+            cached.evictedIndex = cached.index;
+            cached.change = changes;
+            cached.index = index;
+            cached.term = term;
+        }
+        return cached.pointers;
+    }
+
+    /** Counts each read of a file, and a search as one even if it reads only memory. */
+    private LogRecord read(
+            final EntryCursor cursor,
+            final long index,
+            final byte kind,
+            final boolean isVerified,
+            final boolean isSearch) {
+        checkStored(index);
+        final long readsBefore = log.reader().diskReads();
+        log.reader().moveTo(cursor, index);
+        final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
+        seeks += Math.max(isSearch ? 1 : 0, log.reader().diskReads() - readsBefore);
+        final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
+        Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
+        return entry;
+    }
+
+    private void checkStored(final long index) {
+        Invariant.check(
+                index > log.baseIndex() && index <= log.lastIndex(),
+                "a stream points outside the log (index, base)",
+                index,
+                log.baseIndex());
+    }
+}

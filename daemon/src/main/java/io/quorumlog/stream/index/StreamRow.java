@@ -1,0 +1,165 @@
+package io.quorumlog.stream.index;
+
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.table.Row;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A stream's row, decoded. The key is {@code 's' | hash of the name (6, big-endian) | name}. The value is a list of
+ * {@link Varints}: the fields in the order below, and then the {@link NewestPointers}.
+ */
+public final class StreamRow {
+    public static final byte TYPE = 's';
+
+    /** Short enough for a SCAN cursor to fit a JavaScript number. */
+    public static final int HASH_LENGTH = 6;
+
+    public static final int NAME_OFFSET = 1 + HASH_LENGTH;
+    public static final long UNKNOWN = 0;
+
+    private static final int MAX_FIELDS_BYTES = 11 * Varints.MAX_LENGTH;
+
+    /** Identifies the stream's other rows: the log index at which it was created. */
+    public long number;
+
+    public final StreamId lastId = new StreamId();
+    public final StreamId maxDeletedId = new StreamId();
+    public long entriesAdded;
+
+    /** The number of messages at the start of the index that are trimmed. */
+    public long trimmed;
+
+    public long length;
+
+    /** The number of levels of the index that are in rows of their own. */
+    public int height;
+
+    /** The lowest log index of a live message, or {@link #UNKNOWN}. */
+    public long oldestIndex;
+
+    public long expiresAtMs;
+    public final NewestPointers newest = new NewestPointers();
+
+    /** The key, and room for the value. */
+    public final UnsafeBuffer buffer = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+
+    public int keyLength;
+
+    private final Varints input = new Varints();
+
+    public StreamRow() {}
+
+    /** The highest ID that was ever added, unless XSETID has changed it. Callers must not modify it. */
+    public StreamId lastId() {
+        return lastId;
+    }
+
+    /** The highest ID that XDEL has deleted. Callers must not modify it. */
+    public StreamId maxDeletedId() {
+        return maxDeletedId;
+    }
+
+    public long entriesAdded() {
+        return entriesAdded;
+    }
+
+    /** The number of live messages. */
+    public long length() {
+        return length;
+    }
+
+    /** In Unix milliseconds; 0 if the stream does not expire. */
+    public long expiresAtMs() {
+        return expiresAtMs;
+    }
+
+    public int nameLength() {
+        return keyLength - NAME_OFFSET;
+    }
+
+    public void setName(final DirectBuffer name, final int offset, final int nameLength) {
+        long hash = 0xCBF2_9CE4_8422_2325L;
+        for (int i = 0; i < nameLength; i++) {
+            hash = (hash ^ Byte.toUnsignedInt(name.getByte(offset + i))) * 0x100_0000_01B3L; // FNV-1a
+        }
+        // FNV leaves the high bits nearly equal for names that differ only at the end.
+        putHash(buffer, ((hash ^ (hash >>> 32)) * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - HASH_LENGTH * Byte.SIZE));
+        buffer.putBytes(NAME_OFFSET, name, offset, nameLength);
+        keyLength = NAME_OFFSET + nameLength;
+    }
+
+    /** Writes the part of a key before the name. */
+    public static void putHash(final MutableDirectBuffer key, final long hash) {
+        key.putByte(0, TYPE);
+        for (int i = 0; i < HASH_LENGTH; i++) {
+            key.putByte(HASH_LENGTH - i, (byte) (hash >>> (i * Byte.SIZE)));
+        }
+    }
+
+    public static boolean isStream(final Row row) {
+        return row.buffer().getByte(row.keyOffset()) == TYPE;
+    }
+
+    public static long hash(final Row row) {
+        long hash = 0;
+        for (int i = 1; i <= HASH_LENGTH; i++) {
+            hash = (hash << Byte.SIZE) | Byte.toUnsignedInt(row.buffer().getByte(row.keyOffset() + i));
+        }
+        return hash;
+    }
+
+    /** Sets the value to that of a stream that does not exist. */
+    public void reset() {
+        number = 0;
+        lastId.set(0, 0);
+        maxDeletedId.set(0, 0);
+        entriesAdded = 0;
+        expiresAtMs = 0;
+        resetIndex();
+    }
+
+    void resetIndex() {
+        trimmed = 0;
+        length = 0;
+        height = 0;
+        oldestIndex = UNKNOWN;
+        newest.clear();
+    }
+
+    public void decodeValue(final Row row) {
+        input.wrap(row.buffer(), row.valueOffset(), row.valueLength());
+        number = input.next();
+        lastId.set(input.next(), input.next());
+        maxDeletedId.set(input.next(), input.next());
+        entriesAdded = input.next();
+        trimmed = input.next();
+        length = input.next();
+        height = (int) input.next();
+        oldestIndex = input.next();
+        expiresAtMs = input.next();
+        newest.read(input, lastId);
+    }
+
+    /** Writes the value after the key, and returns its length. */
+    public int encodeValue() {
+        int at = Varints.put(buffer, keyLength, number);
+        at = Varints.put(buffer, at, lastId.ms());
+        at = Varints.put(buffer, at, lastId.sequence());
+        at = Varints.put(buffer, at, maxDeletedId.ms());
+        at = Varints.put(buffer, at, maxDeletedId.sequence());
+        at = Varints.put(buffer, at, entriesAdded);
+        at = Varints.put(buffer, at, trimmed);
+        at = Varints.put(buffer, at, length);
+        at = Varints.put(buffer, at, height);
+        at = Varints.put(buffer, at, oldestIndex);
+        at = Varints.put(buffer, at, expiresAtMs);
+        return newest.write(buffer, at, lastId) - keyLength;
+    }
+
+    /** An upper bound on the effect that stores this row, even with one more pointer. */
+    public int maxEffectBytes() {
+        return TableEntry.EFFECT_HEADER_LENGTH + keyLength + MAX_FIELDS_BYTES + newest.maxBytes();
+    }
+}
