@@ -193,7 +193,7 @@ public final class BlockedReaders {
             return woken == 0;
         }
         return woken < LEAST_WAKES
-                || (woken < MOST_WAKES && log.streams().reader().maySeek());
+                || (woken < MOST_WAKES && log.streams().work().mayRead());
     }
 
     private void collectDue() {

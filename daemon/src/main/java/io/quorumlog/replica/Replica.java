@@ -1,9 +1,7 @@
 package io.quorumlog.replica;
 
-import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.AppendReply;
-import io.quorumlog.codec.peer.EntryBatch;
 import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -11,8 +9,6 @@ import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
@@ -25,8 +21,6 @@ import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
-import io.quorumlog.state.ClusterIdentity;
-import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
@@ -34,11 +28,13 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Checkpointer;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.writer.Writers;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -71,27 +67,27 @@ public final class Replica implements ReplicaPort {
     private final PeerSettings peers;
     private final Levels levels;
     private final Retention retention;
-    private final TrimmedFiles trimmedFiles;
+
     private final TrimHistory trims;
-    private final RetentionWarnings warnings;
+
     private final CatchUp catchUp;
     private final ReplicatedTable table;
     private final Proposer proposer;
-    private final Checkpointer checkpointer;
+
     private final Streams streams;
-    private final StreamSweeper sweeper;
-    private final Cleaner cleaner;
-    private final IdmpSweeper idmpSweeper;
-    private final LagCollector lagSurvey;
+
+    private final List<BackgroundTask> tasks;
+    private final ClusterIdCheck clusterIdCheck;
+
     private final FreshReads freshReads;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
     private final MembershipTracker membershipTracker;
     private final MembershipChanges membershipChanges;
     private Membership reportedMembers;
-    private boolean haveMembersChangedElsewhere;
+
     private long nowNs;
-    private long wallMs;
+
     private long seenSeq;
     private long markDeadlineNs = Long.MAX_VALUE;
     /** When the files must show the commit index, for tailers. New records do not postpone it. */
@@ -126,8 +122,9 @@ public final class Replica implements ReplicaPort {
         levels = new Levels(config, log, directory, peers, identity, nowNs);
         trims = new TrimHistory(log, events::onTrim);
         retention = new Retention(config, log, surroundings, peers, trims, nowNs);
-        trimmedFiles = new TrimmedFiles(config, log, surroundings, retention.disks());
-        warnings = new RetentionWarnings(config, log, surroundings, peers, levels, retention, trimmedFiles, nowNs);
+        final TrimmedFiles trimmedFiles = new TrimmedFiles(config, log, surroundings, retention.disks());
+        final RetentionWarnings warnings =
+                new RetentionWarnings(config, log, surroundings, peers, levels, retention, trimmedFiles, nowNs);
         catchUp = new CatchUp(log, config.electionTimeoutNs());
         final RaftConfig raftConfig = new RaftConfig(
                 config.memberId(),
@@ -165,13 +162,13 @@ public final class Replica implements ReplicaPort {
         log.listen(table);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
-        sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
+        final StreamSweeper sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
         final DiskPressure disks = retention.disks();
-        cleaner = new Cleaner(
+        final Cleaner cleaner = new Cleaner(
                 raft, log, table, proposer, streams, sweeper, disks::isAnyNearlyFull, disks::isTooFullForCopies);
-        checkpointer =
+        final Checkpointer checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, sweeper::oldestLiveIndex);
-        idmpSweeper = new IdmpSweeper(raft, table, proposer, streams);
+
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         commands = new ReplicaCommands(
@@ -195,8 +192,24 @@ public final class Replica implements ReplicaPort {
                 commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
-        lagSurvey = new LagCollector(raft, log, table.rows(), streams);
-        measures = new ReplicaMetrics(config, raft, lagSurvey);
+        final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
+        measures = new ReplicaMetrics(config, raft, lags);
+        clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
+        tasks = List.of(
+                new IdmpSweeper(raft, table, proposer, streams),
+                new SpaceReclaimer(
+                        raft,
+                        sessions,
+                        streams::nowMs,
+                        sweeper,
+                        cleaner,
+                        checkpointer,
+                        retention,
+                        trimmedFiles,
+                        warnings),
+                lags,
+                now -> levels.onIteration(raft, retention, now),
+                membershipChanges::onIteration);
         followMembership();
     }
 
@@ -222,7 +235,7 @@ public final class Replica implements ReplicaPort {
     public void time(final long now, final long wallClockMs) {
         proposer.endBatch();
         nowNs = now;
-        wallMs = wallClockMs;
+
         raft.time(now, wallClockMs);
         commands.time(now);
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
@@ -252,11 +265,11 @@ public final class Replica implements ReplicaPort {
         }
         trace.onMessage(from, message);
         if (message instanceof AppendEntries entries && entries.prevIndex() == 0 && entries.term() >= raft.term()) {
-            checkFounding(from, entries);
+            clusterIdCheck.checkFounding(from, entries);
         } else if (message instanceof VoteRequest request) {
             events.onVoteRequest(from, request);
         } else if (message instanceof StartLog start && start.term() >= raft.term()) {
-            checkBegin(from, start);
+            clusterIdCheck.checkSnapshot(from, start);
         } else if (message instanceof AppendReply reply) {
             retention.disks().onReply(from, reply);
         }
@@ -264,58 +277,6 @@ public final class Replica implements ReplicaPort {
         followMembership();
         if (message instanceof AppendEntries entries && entries.term() == raft.term()) {
             catchUp.onLeaderCommit(raft, entries.leaderCommit(), nowNs);
-        }
-    }
-
-    /**
-     * Refuses the first entry of another cluster. A handshake can't tell the clusters apart before the other leader has
-     * committed that entry. The core would take the entry for this cluster's own if the terms are equal, and for the
-     * loss of a safety property if they are not.
-     *
-     * <p>A message of an older term is the core's to refuse. At a first start two members may lead one after the other,
-     * each with a first entry of its own, and what the first one sent may come late.
-     */
-    private void checkFounding(final int from, final AppendEntries message) {
-        final EntryBatch entries = message.entries();
-        if (!entries.next()) {
-            return;
-        }
-        final LogRecord entry = entries.entry();
-        final ClusterIdentity theirs = entry.kind() == RecordKind.CLUSTER
-                ? ClusterIdentity.decode(entry.buffer(), LogRecord.HEADER_LENGTH, entry.payloadLength())
-                : null;
-        if (theirs == null || !mayHaveFounded(theirs)) {
-            throw new ProtocolException("member " + from + " replicates the first entry of "
-                    + (theirs == null ? "an invalid cluster" : theirs) + ", but the members are "
-                    + config.membership());
-        }
-        final boolean isFixed = commands.isClusterKnown() || log.lastIndex() > 0 && log.termAt(1) == entry.term();
-        if (isFixed && (theirs.high() != log.clusterIdHigh() || theirs.low() != log.clusterIdLow())) {
-            throw new ProtocolException(
-                    "member " + from + " replicates the first entry of " + theirs + ", but this member belongs to "
-                            + new ClusterIdentity(log.clusterIdHigh(), log.clusterIdLow(), config.membership()));
-        }
-    }
-
-    private boolean mayHaveFounded(final ClusterIdentity cluster) {
-        return directory.isDynamic()
-                || haveMembersChangedElsewhere
-                || cluster.membership().equals(config.membership());
-    }
-
-    /** Refuses what another cluster's log begins with, and what can't be a begin. */
-    private void checkBegin(final int from, final StartLog message) {
-        final FileStateRecord begin = new FileStateRecord().wrap(message.state().buffer());
-        if (!begin.isWellFormed()) {
-            throw new ProtocolException("member " + from + " sent a malformed snapshot: " + message);
-        }
-        final ClusterIdentity theirs = begin.cluster();
-        final boolean isOurs = !commands.isClusterKnown()
-                || theirs.high() == log.clusterIdHigh() && theirs.low() == log.clusterIdLow();
-        if (!isOurs || !mayHaveFounded(theirs)) {
-            throw new ProtocolException("member " + from + " sent a snapshot of " + theirs
-                    + ", but the members are " + config.membership() + ", in cluster "
-                    + ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()));
         }
     }
 
@@ -337,7 +298,7 @@ public final class Replica implements ReplicaPort {
         membershipChanges.onAddresses(member, settings.addresses());
         raft.onGreeting(member, settings.blank(), settings.electionTimeoutNs());
         if (settings.haveMembersChanged()) {
-            haveMembersChangedElsewhere = true;
+            clusterIdCheck.onMembersChangedElsewhere();
             raft.onMembersChangedElsewhere();
         }
     }
@@ -383,27 +344,9 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         raft.fireTimers();
         table.onIteration();
-        idmpSweeper.onIteration(nowNs);
-        sweeper.onIteration(nowNs);
-        cleaner.onIteration(nowNs);
-        checkpointer.onIteration(nowNs);
-        lagSurvey.onIteration(nowNs);
-        if (retention.onIteration(raft, nowNs, wallMs)) {
-            trimmedFiles.onIteration(raft, sessions, nowNs);
-            warnings.onIteration(nowNs);
-            if (retention.disks().isAnyNearlyFull()) {
-                checkpointer.hurry();
-            }
-            if (retention.takeUrgency()) {
-                cleaner.hurry();
-            }
-            if (retention.takeBlockageByExpiry()) {
-                cleaner.unblockClients();
-            }
+        for (int i = 0; i < tasks.size(); i++) {
+            tasks.get(i).onIteration(nowNs);
         }
-        cleaner.ignoreWrites();
-        levels.onIteration(raft, retention, nowNs);
-        membershipChanges.onIteration(nowNs);
         if (nowNs >= markDeadlineNs) {
             markDeadlineNs = Long.MAX_VALUE;
             if (log.isMarkDue()) {
@@ -454,16 +397,13 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long deadlineNs() {
-        if (table.isLoading()
-                || checkpointer.isBusy()
-                || sweeper.isBusy()
-                || cleaner.isBusy()
-                || idmpSweeper.isBusy()) {
-            return nowNs;
+        long deadlineNs = Math.min(
+                Math.min(raft.deadlineNs(), sessions.deadlineNs()),
+                Math.min(shutdownDeadlineNs, Math.min(markDeadlineNs, commitMarkDeadlineNs)));
+        for (int i = 0; i < tasks.size(); i++) {
+            deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
-        return Math.min(
-                Math.min(commitMarkDeadlineNs, Math.min(raft.deadlineNs(), sessions.deadlineNs())),
-                Math.min(retention.deadlineNs(), Math.min(markDeadlineNs, shutdownDeadlineNs)));
+        return table.isLoading() ? nowNs : deadlineNs;
     }
 
     // What the driver asks.
@@ -583,12 +523,12 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public long clusterIdHigh() {
-        return commands.isClusterKnown() ? status.clusterIdHigh() : 0;
+        return clusterIdCheck.isClusterKnown() ? status.clusterIdHigh() : 0;
     }
 
     @Override
     public long clusterIdLow() {
-        return commands.isClusterKnown() ? log.clusterIdLow() : 0;
+        return clusterIdCheck.isClusterKnown() ? log.clusterIdLow() : 0;
     }
 
     // The end.

@@ -369,9 +369,4 @@ final class ReplicaCommands implements ReplicatedLog {
     public void onAudit(final String deed, final String user, final String address) {
         surroundings.onAudit(deed, user, address);
     }
-
-    /** Whether the entry that names the cluster is committed. Until then, another one could still take its place. */
-    boolean isClusterKnown() {
-        return raft.commitIndex() > 0;
-    }
 }

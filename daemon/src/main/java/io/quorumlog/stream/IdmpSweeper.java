@@ -4,18 +4,18 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
-import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableScan;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes a leader visit all {@link IdmpRows}, a slice per iteration. It deletes those that have expired. An ID is
  * remembered until then, so clocks never make members disagree.
  */
-public final class IdmpSweeper {
+public final class IdmpSweeper implements BackgroundTask {
     private static final int ROWS_PER_ITERATION = 256;
     private static final int DELETE_BYTES = TableEntry.EFFECT_HEADER_LENGTH + IdmpRows.ID_KEY_LENGTH;
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -28,11 +28,7 @@ public final class IdmpSweeper {
     private final Proposer proposer;
     private final Streams streams;
     private final IdmpRows ids;
-    private final Row row = new Row();
-    private final UnsafeBuffer key = new UnsafeBuffer(new byte[IdmpRows.ID_KEY_LENGTH]);
-
-    /** Of the last visited row; 0 between passes. */
-    private int keyLength;
+    private final TableScan scan;
 
     private long notBeforeNs = Long.MIN_VALUE;
     private long versionAtStart = -1;
@@ -43,24 +39,24 @@ public final class IdmpSweeper {
         this.proposer = proposer;
         this.streams = streams;
         rows = table.rows();
+        scan = new TableScan(rows, IdmpRows.TYPE);
         ids = streams.idmp();
     }
 
-    /** Takes the next step, if one is due. No batch may be open. */
+    @Override
     public void onIteration(final long nowNs) {
-        if ((keyLength == 0 && rows.count(IdmpRows.TYPE) == 0) || !mayDelete()) {
+        if ((!scan.isRunning() && rows.count(IdmpRows.TYPE) == 0) || !mayDelete()) {
             return;
         }
-        if (keyLength == 0
+        if (!scan.isRunning()
                 && nowNs >= notBeforeNs
                 && (rows.version() != versionAtStart || streams.isDue(nextExpiryMs))) {
-            key.putByte(0, IdmpRows.TYPE);
-            keyLength = 1;
+            scan.start();
             versionAtStart = rows.version();
             nextExpiryMs = Long.MAX_VALUE;
         }
-        if (keyLength > 0 && !visitSlice()) {
-            keyLength = 0;
+        if (scan.isRunning() && !visitSlice()) {
+            scan.stop();
             notBeforeNs = nowNs + PAUSE_NS + rows.count(IdmpRows.TYPE) * PAUSE_NS_PER_ROW;
         }
         proposer.endBatch();
@@ -73,11 +69,10 @@ public final class IdmpSweeper {
     /** Returns false if the pass is over. */
     private boolean visitSlice() {
         for (int visited = 0; visited < ROWS_PER_ITERATION; visited++) {
-            if (!rows.findAfter(key, 0, keyLength, row) || row.buffer().getByte(row.keyOffset()) != IdmpRows.TYPE) {
+            if (!scan.findNext()) {
                 return false;
             }
-            keyLength = row.keyLength();
-            key.putBytes(0, row.buffer(), row.keyOffset(), keyLength);
+            scan.pass();
             if (isExpired() && !delete()) {
                 versionAtStart = -1;
                 return false;
@@ -88,12 +83,12 @@ public final class IdmpSweeper {
 
     private boolean isExpired() {
         // An ID is deleted with its slot.
-        if (keyLength == IdmpRows.SETTINGS_KEY_LENGTH || keyLength == IdmpRows.ID_KEY_LENGTH) {
+        if (scan.keyLength() == IdmpRows.SETTINGS_KEY_LENGTH || scan.keyLength() == IdmpRows.ID_KEY_LENGTH) {
             return false;
         }
-        ids.readSettings(key.getLong(1, LITTLE_ENDIAN));
-        final long expiresAtMs =
-                row.buffer().getLong(row.valueOffset(), LITTLE_ENDIAN) + TimeUnit.SECONDS.toMillis(ids.seconds());
+        ids.readSettings(scan.key().getLong(1, LITTLE_ENDIAN));
+        final long expiresAtMs = scan.row().buffer().getLong(scan.row().valueOffset(), LITTLE_ENDIAN)
+                + TimeUnit.SECONDS.toMillis(ids.seconds());
         nextExpiryMs = Math.min(nextExpiryMs, expiresAtMs);
         return streams.isDue(expiresAtMs);
     }
@@ -102,15 +97,15 @@ public final class IdmpSweeper {
         if (!proposer.reserve(0, 0, 2 * DELETE_BYTES)) {
             return false;
         }
-        if (keyLength == IdmpRows.SLOT_KEY_LENGTH) {
-            ids.deleteIdIn(row);
+        if (scan.keyLength() == IdmpRows.SLOT_KEY_LENGTH) {
+            ids.deleteIdIn(scan.row());
         }
-        proposer.delete(key, keyLength);
+        proposer.delete(scan.key(), scan.keyLength());
         return true;
     }
 
-    /** Whether the next iteration should not wait. */
+    @Override
     public boolean isBusy() {
-        return keyLength > 0 && mayDelete();
+        return scan.isRunning() && mayDelete();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlog.stream;
 
-import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -10,17 +9,17 @@ import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.LagRanking;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
-import io.quorumlog.table.Row;
+import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableScan;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It changes nothing, and
  * never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown.
  */
-public final class LagCollector {
+public final class LagCollector implements BackgroundTask {
     private static final int ROWS_PER_SLICE = 512;
     private static final long SLICE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -32,10 +31,9 @@ public final class LagCollector {
 
     private final Raft raft;
     private final ReplicaLog log;
-    private final RowMap rows;
+
     private final Streams streams;
-    private final Row row = new Row();
-    private final UnsafeBuffer streamKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
+    private final TableScan scan;
 
     /** The last visited group. Positions are keys, so they survive any change of the table. */
     private final GroupRow group;
@@ -43,10 +41,7 @@ public final class LagCollector {
     private LagRanking current = new LagRanking();
     private LagRanking complete = new LagRanking();
 
-    /** Of the last visited stream; 0 between passes. */
-    private int streamKeyLength;
-
-    /** The number of that stream, if it may have more groups. */
+    /** The number of the last visited stream, if it may have more groups. */
     private long unfinishedStream = NONE;
 
     private int rowsLeft;
@@ -58,7 +53,7 @@ public final class LagCollector {
     public LagCollector(final Raft raft, final ReplicaLog log, final RowMap rows, final Streams streams) {
         this.raft = raft;
         this.log = log;
-        this.rows = rows;
+        scan = new TableScan(rows, StreamRow.TYPE);
         this.streams = streams;
         group = new GroupRow(rows);
     }
@@ -78,7 +73,7 @@ public final class LagCollector {
         return raft.role() == RoleKind.LEADER && streams.isReady();
     }
 
-    /** Takes the next step, if one is due. No batch may be open. */
+    @Override
     public void onIteration(final long nowNs) {
         if (streams.groups().total() == 0) {
             term = NONE;
@@ -88,14 +83,14 @@ public final class LagCollector {
         if (nowNs < notBeforeNs || !isLeading()) {
             return;
         }
-        if (term != raft.term() || (streamKeyLength == 0 && lastIndexAtStart != log.lastIndex())) {
+        if (term != raft.term() || (!scan.isRunning() && lastIndexAtStart != log.lastIndex())) {
             beginPass();
         }
-        if (streamKeyLength == 0) {
+        if (!scan.isRunning()) {
             return;
         }
         if (visitSlice()) {
-            notBeforeNs = nowNs + (streams.reader().maySeek() ? SLICE_PAUSE_NS : READ_PAUSE_NS);
+            notBeforeNs = nowNs + (streams.work().mayRead() ? SLICE_PAUSE_NS : READ_PAUSE_NS);
         } else {
             endPass();
             notBeforeNs = nowNs + PASS_PAUSE_NS;
@@ -105,8 +100,7 @@ public final class LagCollector {
     private void beginPass() {
         term = raft.term();
         lastIndexAtStart = log.lastIndex();
-        streamKey.putByte(0, StreamRow.TYPE);
-        streamKeyLength = 1;
+        scan.start();
         unfinishedStream = NONE;
         current.clear();
     }
@@ -116,14 +110,13 @@ public final class LagCollector {
         complete = current;
         current = previous;
         completeTerm = term;
-        streamKeyLength = 0;
     }
 
     /** Returns false if the pass is over. */
     private boolean visitSlice() {
         rowsLeft = ROWS_PER_SLICE;
-        if (unfinishedStream != NONE && rows.find(streamKey, 0, streamKeyLength, row)) {
-            streams.selectRow(row);
+        if (unfinishedStream != NONE && scan.findPassed()) {
+            streams.selectRow(scan.row());
             // A stream that was deleted and created again has another number.
             if (streams.row().number == unfinishedStream && !visitGroups(group.key.findAfter())) {
                 return true;
@@ -131,12 +124,11 @@ public final class LagCollector {
         }
         unfinishedStream = NONE;
         while (rowsLeft-- > 0) {
-            if (!rows.findAfter(streamKey, 0, streamKeyLength, row) || !StreamRow.isStream(row)) {
+            if (!scan.findNext()) {
                 return false;
             }
-            streamKeyLength = row.keyLength();
-            streamKey.putBytes(0, row.buffer(), row.keyOffset(), streamKeyLength);
-            streams.selectRow(row);
+            scan.pass();
+            streams.selectRow(scan.row());
             final long number = streams.row().number;
             if (!visitGroups(group.key.begin(GroupKey.GROUP, number).findFrom())) {
                 unfinishedStream = number;
@@ -156,7 +148,7 @@ public final class LagCollector {
             group.key.adopt();
             group.decodeValue();
             current.add(streams.row(), group, group.lag(tree));
-            if (--rowsLeft <= 0 || !streams.reader().maySeek()) {
+            if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;
             }
         } while (group.key.findAfter());

@@ -11,6 +11,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.WorkBudget;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ public final class Streams {
     private final RowMap rows;
     private final StreamRow stream = new StreamRow();
     private final StreamReader reader;
-    private final Work work;
+    private final WorkBudget work;
     private final StreamIndex index;
     private final StreamWriter writer;
     private final StreamTree tree;
@@ -41,8 +42,8 @@ public final class Streams {
         this.log = log;
         this.table = table;
         rows = table.rows();
-        reader = new StreamReader(log, proposer, table.limits().streamSeeks());
-        work = new Work(rows, reader);
+        work = new WorkBudget(rows, table.limits().streamSeeks());
+        reader = new StreamReader(log, proposer, work, 1);
         index = new StreamIndex(table, proposer, reader);
         groups = new Groups(log, rows, proposer, stream);
         watches = new Watches(rows, proposer, stream);
@@ -60,7 +61,7 @@ public final class Streams {
     public void time(final long wallClockMs, final boolean isExpiring) {
         wallMs = wallClockMs;
         mayExpire = isExpiring;
-        reader.onIteration();
+
         work.onIteration();
         groups.time(wallClockMs);
     }
@@ -170,7 +171,7 @@ public final class Streams {
         return reader;
     }
 
-    public Work work() {
+    public WorkBudget work() {
         return work;
     }
 

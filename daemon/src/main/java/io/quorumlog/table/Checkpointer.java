@@ -7,13 +7,12 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes a leader append all rows again, a slice per iteration, and then a {@code CHECKPOINT} entry with the index at which
  * it began. That bounds the time to load the table, and lets members delete the files before that index.
  */
-public final class Checkpointer {
+public final class Checkpointer implements BackgroundTask {
     /** The log must have grown by this multiple of the table, so that checkpoints add at most a quarter to it. */
     private static final int GROWTH_FACTOR = 4;
 
@@ -30,10 +29,7 @@ public final class Checkpointer {
     private final Runnable onTableLost;
     private final LongSupplier oldestReference;
     private final TableEntryBuilder slice = new TableEntryBuilder();
-    private final Row row = new Row();
-    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
-
-    private int lastKeyLength;
+    private final TableScan scan;
     private long start = IDLE;
     private long term;
     private long notBeforeNs = Long.MIN_VALUE;
@@ -52,6 +48,7 @@ public final class Checkpointer {
         this.raft = raft;
         this.log = log;
         this.table = table;
+        scan = new TableScan(table.rows(), TableScan.ALL);
         this.proposer = proposer;
         this.onTableLost = onTableLost;
         this.oldestReference = oldestReference;
@@ -62,7 +59,7 @@ public final class Checkpointer {
         notBeforeNs = Long.MIN_VALUE;
     }
 
-    /** Takes the next step, if one is due. No batch may be open. */
+    @Override
     public void onIteration(final long nowNs) {
         if (log.checkpointStart() == 0 || table.isLoading() || !raft.acceptsControlEntries()) {
             return;
@@ -78,7 +75,7 @@ public final class Checkpointer {
         }
         if (start == IDLE && nowNs >= notBeforeNs && isDue()) {
             start = log.lastIndex() + 1;
-            lastKeyLength = 0;
+            scan.start();
         }
         if (start != IDLE && !appendSlice()) {
             proposer.endCheckpoint(start, neededFrom(start));
@@ -109,21 +106,21 @@ public final class Checkpointer {
     /** Returns false if no rows are left. */
     private boolean appendSlice() {
         final RowMap rows = table.rows();
-        if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {
+        final Row row = scan.row();
+        if (!scan.findNext()) {
             return false;
         }
         slice.clear();
         do {
             slice.add(TableEntry.PUT, row.buffer(), row.keyOffset(), row.keyLength(), row.valueLength());
             slice.setValue(row.buffer(), row.valueOffset(), row.valueLength());
-            lastKey.putBytes(0, row.buffer(), row.keyOffset(), row.keyLength());
-            lastKeyLength = row.keyLength();
+            scan.pass();
         } while (slice.length() < table.limits().checkpointSliceBytes() && rows.next(row));
         raft.proposeControl(RecordKind.TABLE, slice.finish(log.lastClientIndex()), 0, slice.length());
         return true;
     }
 
-    /** Whether the next iteration should not wait. */
+    @Override
     public boolean isBusy() {
         return start != IDLE && raft.role() == RoleKind.LEADER && raft.term() == term && raft.acceptsControlEntries();
     }

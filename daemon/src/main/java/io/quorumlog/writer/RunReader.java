@@ -6,32 +6,32 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.table.WorkBudget;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads earlier runs from the log, and limits how many all searches together read per iteration. */
 final class RunReader {
     private final ReplicaLog log;
-    private final int readsPerIteration;
+    private final WorkBudget budget;
     private final EntryCursor cursor = new EntryCursor(1);
     private final TableEntry effects = new TableEntry();
     private final WriterRow run = new WriterRow(new UnsafeBuffer(0, 0));
     private long iterationNs;
-    private int reads;
 
-    RunReader(final ReplicaLog log, final int readsPerIteration) {
+    RunReader(final ReplicaLog log, final WorkBudget budget) {
         this.log = log;
-        this.readsPerIteration = readsPerIteration;
+        this.budget = budget;
     }
 
     void time(final long nowNs) {
         if (nowNs != iterationNs) {
             iterationNs = nowNs;
-            reads = 0;
+            budget.onIteration();
         }
     }
 
     boolean mayRead() {
-        return reads < readsPerIteration;
+        return budget.mayRead();
     }
 
     /** Whether the run that starts at this index is still in the files. */
@@ -41,7 +41,7 @@ final class RunReader {
 
     /** The patch that describes the run starting at an index. It is in the entry that ends the run's batch. */
     WriterRow read(final long firstIndex) {
-        reads++;
+        budget.addReads(1);
         cursor.seek(firstIndex);
         LogRecord entry = log.reader().next(cursor);
         while (entry.hasMore()) {

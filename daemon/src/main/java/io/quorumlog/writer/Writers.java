@@ -8,6 +8,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.WorkBudget;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,7 +44,7 @@ public final class Writers {
         this.proposer = proposer;
         rows = table.rows();
         registry = new WriterRegistry(log, table, proposer, seed);
-        runs = new RunReader(log, table.limits().searchReads());
+        runs = new RunReader(log, new WorkBudget(table.rows(), table.limits().searchReads()));
     }
 
     public boolean isReady() {

@@ -359,8 +359,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("TableIsReplay"),
             "table/Checkpointer.java",
-            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row)) {",
-            "if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || lastKeyLength > 0 && !rows.next(row)) " + "{"),
+            "if (!scan.findNext()) {",
+            "if (!scan.findNext() || scan.keyLength() > 1 && !rows.next(row)) {"),
     TRIM_THAT_DELETES_THE_CHECKPOINT(
             "45",
             "trimmed files are deleted although the last checkpoint starts in them",

@@ -80,7 +80,7 @@ public final class MessageRange implements ReplyPlan.Step {
             } else {
                 writeFields(streams.reader().message(openIndex, false), false, context);
             }
-            if (context.output().room() == 0 || !streams.reader().maySeek()) {
+            if (context.output().room() == 0 || !streams.work().mayRead()) {
                 break;
             }
         }

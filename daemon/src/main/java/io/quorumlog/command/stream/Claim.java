@@ -70,7 +70,7 @@ final class Claim {
         if (error != null) {
             return WriteReply.refuse(error, context);
         }
-        streams.work().add(candidates.size());
+        streams.work().addSteps(candidates.size());
         if (!Prefetch.of(context).run(candidates, streams)) {
             return context.retryIn(1);
         }

@@ -97,7 +97,7 @@ public final class DeleteCommands implements Progress {
      */
     private boolean searchAhead(final int end, final Request request, final Streams streams) {
         final StreamTree tree = streams.tree();
-        for (; searched < end && streams.reader().maySeek(); searched++) {
+        for (; searched < end && streams.work().mayRead(); searched++) {
             Arguments.id(request, searched, id);
             tree.rankFrom(id);
             tree.rankAfter(id);

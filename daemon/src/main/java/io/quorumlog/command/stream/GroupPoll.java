@@ -7,7 +7,6 @@ import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.command.stream.reply.DeliveryReply;
 import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.Work;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
@@ -15,6 +14,7 @@ import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -137,7 +137,7 @@ final class GroupPoll {
 
     /** Returns null if the delivery may follow. That repeats these searches, so they get only half of the steps. */
     private @Nullable Result prefetchHistories() {
-        final long lastStep = streams.work().steps() + Work.MAX_STEPS / 2;
+        final long lastStep = streams.work().steps() + WorkBudget.MAX_STEPS / 2;
         for (final Source source : sources) {
             final StreamId after = source.after();
             if (after == null) {
@@ -156,7 +156,7 @@ final class GroupPoll {
     }
 
     private Result deliver() {
-        final long lastStep = streams.work().steps() + Work.MAX_STEPS;
+        final long lastStep = streams.work().steps() + WorkBudget.MAX_STEPS;
         streams.reader().beginChange();
         answeredStreams = 0;
         hasDelivered = false;

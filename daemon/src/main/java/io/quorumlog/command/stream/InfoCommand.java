@@ -37,7 +37,7 @@ public final class InfoCommand {
         if (refusal != null) {
             return refusal;
         }
-        return context.log().streams().reader().maySeek()
+        return context.log().streams().work().mayRead()
                 ? StreamRead.send(plan(request, context), context)
                 : context.retryIn(1);
     }

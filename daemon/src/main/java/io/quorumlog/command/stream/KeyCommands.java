@@ -95,7 +95,7 @@ public final class KeyCommands {
         if (pattern != 0) {
             final byte[] glob = request.argumentBytes(pattern);
             final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
-            context.log().streams().work().add(nameBytes * glob.length / COMPARISONS_PER_STEP);
+            context.log().streams().work().addSteps(nameBytes * glob.length / COMPARISONS_PER_STEP);
             names.removeIf(name -> !GlobPattern.matches(glob, name));
         }
         return StreamRead.send(page(next, names), context);

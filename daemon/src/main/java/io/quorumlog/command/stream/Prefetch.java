@@ -28,7 +28,7 @@ final class Prefetch implements Progress {
         final StreamTree tree = streams.tree();
         while (done < ids.size()) {
             tree.rankFrom(ids.get(done++));
-            if (!streams.reader().maySeek()) {
+            if (!streams.work().mayRead()) {
                 return false; // Also after the last ID, because the request may have further streams.
             }
         }

@@ -76,7 +76,7 @@ final class TrimOptions {
 
     /** Whether {@link #excess} must wait for the next iteration, because it may read the disk. */
     boolean mustWait(final Streams streams) {
-        return strategy == Keyword.MINID && !streams.reader().maySeek();
+        return strategy == Keyword.MINID && !streams.work().mayRead();
     }
 
     /** How many of the selected stream's oldest messages must be removed. */

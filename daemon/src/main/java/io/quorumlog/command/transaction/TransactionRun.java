@@ -13,9 +13,8 @@ import io.quorumlog.command.stream.TransactionConditions;
 import io.quorumlog.command.stream.reply.HeldReplies;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
-import io.quorumlog.stream.Work;
-import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.table.StagedBatch;
+import io.quorumlog.table.WorkBudget;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,7 @@ final class TransactionRun {
     private final Transaction transaction;
     private final TransactionCommands.Handlers handlers;
     private final StagedBatch draft;
-    private final StreamReader reader;
+
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final HeldReplies replies = new HeldReplies();
@@ -51,14 +50,14 @@ final class TransactionRun {
         log = context.log();
         transaction = context.transaction();
         draft = log.proposer().staged();
-        reader = log.streams().reader();
-        lastStep = log.streams().work().steps() + Work.MAX_STEPS;
+
+        lastStep = log.streams().work().steps() + WorkBudget.MAX_STEPS;
         requests = transaction.requests();
         parser.holdLarge(true);
     }
 
     Outcome run() {
-        if (!reader.maySeek()) {
+        if (!log.streams().work().mayRead()) {
             return context.retryIn(1);
         }
         boolean mayChange = transaction.appends() > 0;
@@ -93,9 +92,9 @@ final class TransactionRun {
     private Outcome runOnDraft() {
         final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
         final CommandContext inner = context.forDraft(replies);
-        reader.allow(extraReads);
+        log.streams().work().addReads(-extraReads);
         final Outcome failure = runAll(inner);
-        reader.allow(-extraReads);
+        log.streams().work().addReads(extraReads);
         inner.close();
 
         if (failure != null) {
@@ -142,7 +141,7 @@ final class TransactionRun {
             if (limit != null) {
                 return abort(limit);
             }
-            if (!reader.maySeek()) {
+            if (!log.streams().work().mayRead()) {
                 return transaction.countAttempt() < MAX_ATTEMPTS
                         ? retry(context.retryIn(1))
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
@@ -187,7 +186,7 @@ final class TransactionRun {
             return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
         }
         return log.streams().work().steps() > lastStep
-                ? "a transaction is limited to " + Work.MAX_STEPS
+                ? "a transaction is limited to " + WorkBudget.MAX_STEPS
                         + " steps of work; nothing was executed, so split it or search less"
                 : null;
     }

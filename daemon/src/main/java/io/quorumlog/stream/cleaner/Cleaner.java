@@ -1,18 +1,17 @@
 package io.quorumlog.stream.cleaner;
 
-import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
-import io.quorumlog.table.Row;
-import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableScan;
+import io.quorumlog.table.WorkBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes a leader move live messages out of trimmed files. A pass visits all streams, a slice per iteration, and moves the
@@ -21,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>The cleaner releases no file. {@link StreamSweeper} finds the oldest live message independently, so a pass that is
  * incomplete, or whose copies another leader has replaced, only delays the deletion.
  */
-public final class Cleaner {
+public final class Cleaner implements BackgroundTask {
     private static final int ROWS_PER_ITERATION = 256;
 
     /** A pass takes this share of a long backlog, so that files are released on the way, and yet few passes are needed. */
@@ -32,21 +31,15 @@ public final class Cleaner {
 
     private final Raft raft;
     private final ReplicaLog log;
-    private final RowMap rows;
+
     private final Streams streams;
     private final StreamSweeper sweeper;
     private final BooleanSupplier isAnyDiskLow;
     private final int sliceBytes;
-    private final int sliceReads;
+    private final WorkBudget work;
     private final CleanerBudget budget;
     private final MessageMover mover;
-    private final Row row = new Row();
-
-    /** The last stream that the pass has finished. */
-    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
-
-    /** 0 between passes. */
-    private int lastKeyLength;
+    private final TableScan scan;
 
     private long retryNs = Long.MIN_VALUE;
 
@@ -68,12 +61,12 @@ public final class Cleaner {
         this.streams = streams;
         this.sweeper = sweeper;
         this.isAnyDiskLow = isAnyDiskLow;
-        rows = table.rows();
+        scan = new TableScan(table.rows(), StreamRow.TYPE);
         sliceBytes = 4 * table.limits().checkpointSliceBytes();
-        sliceReads = table.limits().streamSeeks();
+        work = new WorkBudget(table.rows(), table.limits().streamSeeks());
         budget = new CleanerBudget(raft, log, streams.writer(), isAnyDiskLow, isDiskFull);
-        // With a reader of its own, the cleaner does not use up the disk reads of clients.
-        mover = new MessageMover(proposer, streams, new StreamReader(log, proposer, sliceReads));
+        // Searches in memory do not count: most of them find the nodes of the previous move.
+        mover = new MessageMover(proposer, streams, new StreamReader(log, proposer, work, 0));
     }
 
     /** Lets the messages that are in the log move once without waiting for clients' writes. */
@@ -91,13 +84,13 @@ public final class Cleaner {
         budget.takeAppendedBytes();
     }
 
-    /** Takes the next step, if one is due. No batch may be open. */
+    @Override
     public void onIteration(final long nowNs) {
         budget.earn(nowNs);
         if (!mayRun()) {
             return;
         }
-        if (lastKeyLength == 0 && !beginPass(nowNs)) {
+        if (!scan.isRunning() && !beginPass(nowNs)) {
             return;
         }
         if (isAnyDiskLow.getAsBoolean()) {
@@ -105,7 +98,6 @@ public final class Cleaner {
             target = Math.min(target, log.endOfClosedFile(log.releasedBefore()));
         }
         if (!visitSlice(nowNs)) {
-            lastKeyLength = 0;
             retryNs = nowNs + RETRY_NS;
             sweeper.hurry();
         }
@@ -130,28 +122,23 @@ public final class Cleaner {
         target = budget.limitToWaiver(released, target);
         releasedAtStart = released;
         budget.capCredit();
-        lastKey.putByte(0, StreamRow.TYPE);
-        lastKeyLength = 1;
+        scan.start();
         return true;
     }
 
     /** Returns false if no streams are left. */
     private boolean visitSlice(final long nowNs) {
-        // Searches in memory do not count: most of them find the nodes of the previous move.
-        final long endReads = log.reader().diskReads() + sliceReads;
+        work.onIteration();
         long bytes = 0;
-        for (int i = 0;
-                i < ROWS_PER_ITERATION && bytes < sliceBytes && log.reader().diskReads() < endReads && mayMove();
-                i++) {
-            if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
+        for (int i = 0; i < ROWS_PER_ITERATION && bytes < sliceBytes && work.mayRead() && mayMove(); i++) {
+            if (!scan.findNext()) {
                 return false;
             }
-            streams.selectRow(row);
+            streams.selectRow(scan.row());
             if (mover.move(target)) {
                 bytes += budget.spend(target, nowNs);
             } else {
-                lastKeyLength = row.keyLength();
-                lastKey.putBytes(0, row.buffer(), row.keyOffset(), lastKeyLength);
+                scan.pass();
             }
         }
         return true;
@@ -161,8 +148,8 @@ public final class Cleaner {
         return budget.allows(target) && raft.acceptsControlEntries() && log.hasSpaceForClientEntry(true);
     }
 
-    /** Whether the next iteration should not wait. */
+    @Override
     public boolean isBusy() {
-        return lastKeyLength > 0 && mayRun() && mayMove();
+        return scan.isRunning() && mayRun() && mayMove();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorumlog.stream.cleaner;
 
-import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.stream.StreamWriter;
@@ -8,17 +7,17 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.MissingMessages;
 import io.quorumlog.stream.index.OldestMessage;
 import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.ReplicatedTable;
-import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableScan;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Makes a leader visit all streams, a slice per iteration. It deletes the expired ones, and finds the oldest live message,
  * at which the deletion of files must stop. A pass runs only if a stream is due or a trim is waiting.
  */
-public final class StreamSweeper {
+public final class StreamSweeper implements BackgroundTask {
     private static final int ROWS_PER_ITERATION = 256;
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -30,11 +29,7 @@ public final class StreamSweeper {
     private final Streams streams;
     private final StreamWriter writer;
     private final OldestMessage oldestMessage;
-    private final Row row = new Row();
-    private final UnsafeBuffer lastKey = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
-
-    /** 0 between passes. */
-    private int lastKeyLength;
+    private final TableScan scan;
 
     private boolean isHurried;
     private long term;
@@ -57,6 +52,7 @@ public final class StreamSweeper {
         this.log = log;
         this.streams = streams;
         rows = table.rows();
+        scan = new TableScan(rows, StreamRow.TYPE);
         writer = streams.writer();
         oldestMessage = new OldestMessage(streams.index(), streams.reader());
     }
@@ -77,10 +73,10 @@ public final class StreamSweeper {
         return term == raft.term() ? oldest : 0;
     }
 
-    /** Takes the next step, if one is due. No batch may be open. */
+    @Override
     public void onIteration(final long nowNs) {
         if (streams.count() == 0 && !table.awaitsRepair()) {
-            lastKeyLength = 0;
+            scan.stop();
             writer.nextExpiryMs = 0;
             return;
         }
@@ -89,25 +85,23 @@ public final class StreamSweeper {
         }
         if (raft.term() != term) {
             term = raft.term();
-            lastKeyLength = 0;
+            scan.stop();
             oldest = 0;
             versionAtStart = -1;
             writer.nextExpiryMs = 0;
         }
-        if (lastKeyLength == 0 && (isHurried || nowNs >= notBeforeNs) && isDue()) {
+        if (!scan.isRunning() && (isHurried || nowNs >= notBeforeNs) && isDue()) {
             isHurried = false;
             if (!table.isReady()) {
                 onMessagesMissing.run();
             }
-            lastKey.putByte(0, StreamRow.TYPE);
-            lastKeyLength = 1;
+            scan.start();
             versionAtStart = rows.version();
             startIndex = log.lastIndex() + 1;
             oldestInPass = startIndex;
             writer.nextExpiryMs = Long.MAX_VALUE;
         }
-        if (lastKeyLength > 0 && !visitSlice()) {
-            lastKeyLength = 0;
+        if (scan.isRunning() && !visitSlice()) {
             oldest = oldestInPass;
             if (table.awaitsRepair() && oldest > log.baseIndex()) {
                 writer.endRepair();
@@ -129,17 +123,16 @@ public final class StreamSweeper {
     private boolean visitSlice() {
         int visited = 0;
         do {
-            if (!rows.findAfter(lastKey, 0, lastKeyLength, row) || !StreamRow.isStream(row)) {
+            if (!scan.findNext()) {
                 return false;
             }
-            streams.selectRow(row);
+            streams.selectRow(scan.row());
             final StreamRow stream = streams.row();
             if (!streams.deleteIfExpired() && !visit(stream)) {
                 return true;
             }
-            lastKeyLength = stream.keyLength;
-            lastKey.putBytes(0, stream.buffer, 0, lastKeyLength);
-        } while (++visited < ROWS_PER_ITERATION && streams.reader().maySeek());
+            scan.pass(stream.buffer, 0, stream.keyLength);
+        } while (++visited < ROWS_PER_ITERATION && streams.work().mayRead());
         return true;
     }
 
@@ -195,17 +188,17 @@ public final class StreamSweeper {
                     base);
             writer.store();
             writer.endBatch();
-            if (!streams.reader().maySeek()) {
+            if (!streams.work().mayRead()) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Whether the next iteration should not wait. */
+    @Override
     public boolean isBusy() {
         // A repair needs room for proposals.
-        return lastKeyLength > 0
+        return scan.isRunning()
                 && raft.term() == term
                 && (table.isReady() ? raft.acceptsControlEntries() : raft.acceptsProposals());
     }

@@ -6,6 +6,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.WorkBudget;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +24,20 @@ public final class StreamReader {
     /** Enough for a thousand consecutive messages. */
     private static final int NODES_PER_CHANGE = 128;
 
+    private static final int STEPS_PER_NODE = 2;
+
     private final ReplicaLog log;
     private final Proposer proposer;
-    private final int seeksPerIteration;
+    private final WorkBudget budget;
+    private final int readsPerSearch;
     private final EntryCursor messages = new EntryCursor(1);
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
     private final Pointers drafted = new Pointers();
-    private long seeks;
+
     private long changes;
     private long nodesOfChange;
-    private long nodeVisits;
 
     /** Index and term identify an entry, so a node that another leader has replaced is never found. */
     private static final class CachedNode {
@@ -46,24 +49,13 @@ public final class StreamReader {
         long change;
     }
 
-    public StreamReader(final ReplicaLog log, final Proposer proposer, final int seeksPerIteration) {
+    /** A search counts as at least {@code readsPerSearch} reads, even if it reads only memory. */
+    public StreamReader(
+            final ReplicaLog log, final Proposer proposer, final WorkBudget budget, final int readsPerSearch) {
         this.log = log;
         this.proposer = proposer;
-        this.seeksPerIteration = seeksPerIteration;
-    }
-
-    public void onIteration() {
-        seeks = 0;
-    }
-
-    /** Allows more reads in this iteration; a negative number takes that back. */
-    public void allow(final int reads) {
-        seeks -= reads;
-    }
-
-    /** Whether a further lookup should start in this iteration. */
-    public boolean maySeek() {
-        return seeks < seeksPerIteration;
+        this.budget = budget;
+        this.readsPerSearch = readsPerSearch;
     }
 
     /** Starts a change that cannot pause, but may end early. */
@@ -75,10 +67,6 @@ public final class StreamReader {
     /** Whether that change should take on a further message. Only its own reads count, so other clients can't shorten it. */
     public boolean mayExtendChange() {
         return nodesOfChange < NODES_PER_CHANGE;
-    }
-
-    public long nodeVisits() {
-        return nodeVisits;
     }
 
     /**
@@ -93,7 +81,7 @@ public final class StreamReader {
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     public Pointers node(final long index) {
-        nodeVisits++;
+        budget.addSteps(STEPS_PER_NODE);
         if (index > log.lastIndex() && proposer.staged().isOpen()) {
             final DirectBuffer payload = proposer.staged().payload(index);
             return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
@@ -121,7 +109,6 @@ public final class StreamReader {
         return cached.pointers;
     }
 
-    /** Counts each read of a file, and a search as one even if it reads only memory. */
     private LogRecord read(
             final EntryCursor cursor,
             final long index,
@@ -132,7 +119,7 @@ public final class StreamReader {
         final long readsBefore = log.reader().diskReads();
         log.reader().moveTo(cursor, index);
         final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
-        seeks += Math.max(isSearch ? 1 : 0, log.reader().diskReads() - readsBefore);
+        budget.addReads(Math.max(isSearch ? readsPerSearch : 0, log.reader().diskReads() - readsBefore));
         final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
         Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
         return entry;

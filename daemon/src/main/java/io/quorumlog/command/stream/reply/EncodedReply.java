@@ -5,10 +5,10 @@ import io.quorumlog.command.ReadMemory;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.Work;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.WorkBudget;
 import java.util.Arrays;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -39,7 +39,7 @@ public final class EncodedReply implements ReplyOutput {
 
     public EncodedReply(final CommandContext context) {
         streams = context.log().streams();
-        lastStep = streams.work().steps() + Work.MAX_STEPS;
+        lastStep = streams.work().steps() + WorkBudget.MAX_STEPS;
         replies = new Replies(this, context.node().traffic().errors());
         replies.speakResp3(context.replies().isResp3());
     }
@@ -76,7 +76,7 @@ public final class EncodedReply implements ReplyOutput {
 
     /** Returns the plan with this as its next step, or else the plan of an error. */
     public ReplyPlan addTo(final ReplyPlan plan) {
-        streams.work().add(bytes() / BYTES_PER_STEP);
+        streams.work().addSteps(bytes() / BYTES_PER_STEP);
         if (isOverfull() || isTooSlow) {
             return ReplyPlan.error("ERR the reply would " + (isTooSlow ? "take too long" : "exceed 4 MiB") + ADVICE);
         }

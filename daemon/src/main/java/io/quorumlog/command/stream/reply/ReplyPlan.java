@@ -83,7 +83,7 @@ public final class ReplyPlan {
             if (step.write(context)) {
                 steps.removeFirst();
             }
-            if (step.readsLog() && !context.log().streams().reader().maySeek()) {
+            if (step.readsLog() && !context.log().streams().work().mayRead()) {
                 break;
             }
         }

@@ -1,0 +1,48 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.raft.Raft;
+import io.quorumlog.session.Sessions;
+import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.StreamSweeper;
+import io.quorumlog.table.BackgroundTask;
+import io.quorumlog.table.Checkpointer;
+import java.util.function.LongSupplier;
+
+/** Runs the jobs that free disk space in the order in which they depend on each other, and passes signals between them. */
+record SpaceReclaimer(
+        Raft raft,
+        Sessions sessions,
+        LongSupplier wallMs,
+        StreamSweeper sweeper,
+        Cleaner cleaner,
+        Checkpointer checkpointer,
+        Retention retention,
+        TrimmedFiles trimmedFiles,
+        RetentionWarnings warnings)
+        implements BackgroundTask {
+    @Override
+    public void onIteration(final long nowNs) {
+        sweeper.onIteration(nowNs);
+        cleaner.onIteration(nowNs);
+        checkpointer.onIteration(nowNs);
+        if (retention.onIteration(raft, nowNs, wallMs.getAsLong())) {
+            trimmedFiles.onIteration(raft, sessions, nowNs);
+            warnings.onIteration(nowNs);
+            if (retention.disks().isAnyNearlyFull()) {
+                checkpointer.hurry();
+            }
+            if (retention.takeUrgency()) {
+                cleaner.hurry();
+            }
+            if (retention.takeBlockageByExpiry()) {
+                cleaner.unblockClients();
+            }
+        }
+        cleaner.ignoreWrites();
+    }
+
+    @Override
+    public long deadlineNs(final long nowNs) {
+        return sweeper.isBusy() || cleaner.isBusy() || checkpointer.isBusy() ? nowNs : retention.deadlineNs();
+    }
+}
