@@ -3,6 +3,7 @@ package io.quorumlog.command;
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.stream.Streams;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,22 +22,19 @@ public final class CommandContext {
     private final PendingReplies pending;
     private final Set<Command> sent = EnumSet.noneOf(Command.class);
     private @Nullable Map<Class<?>, Object> states; // most connections need none
-    private @Nullable Progress progress; // of the current request
+    private final RequestState request = new RequestState();
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
     private @Nullable Transaction transaction; // kept for reuse
     private Runnable onWake = () -> {};
-    private long freshRead; // 0 unless the current request waits for one
-    private long retryAtNs;
+
     private boolean isSubscriber;
     private boolean mayBlock = true;
-    private boolean isDraft;
-    private int draftedMessages;
+
     private boolean hasQuit;
     private boolean wasRedirected;
     private boolean isLibrary;
-    private boolean isRetry;
-    private long firstSeenNs;
+
     private long waitsAgainNs = Long.MIN_VALUE;
 
     public CommandContext(
@@ -51,34 +49,7 @@ public final class CommandContext {
         this.auth = auth;
         this.output = output;
         this.replies = new Replies(output, node.traffic().errors());
-        this.pending = new PendingReplies(maxPendingReplies, node.slots());
-    }
-
-    /** A context for the commands of this connection's transaction. Nothing blocks in it. The caller closes it. */
-    public CommandContext forDraft(final ReplyOutput heldOutput) {
-        final CommandContext inner = new CommandContext(node, connectionId, auth, heldOutput, 1);
-        inner.replies.speakResp3(replies.isResp3());
-        inner.mayBlock = false;
-        inner.isDraft = true;
-        return inner;
-    }
-
-    /** Whether the command runs within EXEC, which has checked its conditions, and holds back its reply. */
-    public boolean isDraft() {
-        return isDraft;
-    }
-
-    /** Counts a message as acknowledged. In a draft it is not, so EXEC does that after the commit. */
-    public void countMessage() {
-        if (isDraft) {
-            draftedMessages++;
-        } else {
-            node.traffic().countMessage();
-        }
-    }
-
-    public int draftedMessages() {
-        return draftedMessages;
+        this.pending = new PendingReplies(maxPendingReplies, node);
     }
 
     public NodeContext node() {
@@ -87,6 +58,10 @@ public final class CommandContext {
 
     public ReplicatedLog log() {
         return log;
+    }
+
+    public Streams streams() {
+        return log.streams();
     }
 
     public long connectionId() {
@@ -109,7 +84,7 @@ public final class CommandContext {
         return pending;
     }
 
-    /** A handler's own state for this connection, created on first use. It outlives requests, unlike {@link #progress}. */
+    /** A handler's own state for this connection, created on first use. It outlives requests, unlike {@link #request}. */
     public <T> T state(final Class<T> type, final Function<CommandContext, T> create) {
         if (states == null) {
             states = new HashMap<>(4);
@@ -122,12 +97,8 @@ public final class CommandContext {
         return type.cast(state);
     }
 
-    /** A handler's state for the current request, which can have only one. It is reset when the request ends in any way. */
-    public <T extends Progress> T progress(final Class<T> type, final Function<CommandContext, T> create) {
-        if (progress == null) {
-            progress = state(type, create);
-        }
-        return type.cast(progress);
+    public RequestState request() {
+        return request;
     }
 
     // Replies.
@@ -157,17 +128,17 @@ public final class CommandContext {
     }
 
     /** Answers NOTLEADER or NOLEADER, in request order. */
-    public Outcome redirect() {
+    Outcome redirect() {
         final Outcome turn = replyTurn();
         if (turn == Outcome.TAKEN) {
-            replies.notLeader(log);
+            replies.error(node.notLeader());
             wasRedirected = true;
         }
         return turn;
     }
 
     /** The same, but first waits for an election, because frameworks may stop for good at an error. */
-    public Outcome redirectAfterElection() {
+    Outcome redirectAfterElection() {
         if (log.reachableLeaderId() == 0 && log.nowNs() >= waitsAgainNs) {
             if (log.nowNs() < leaderDeadlineNs()) {
                 return Outcome.AFTER_ELECTION;
@@ -232,47 +203,24 @@ public final class CommandContext {
 
     /** When the current request was first seen. Its timeouts count from then, even if it had to wait for its turn. */
     public long arrivedNs() {
-        return isRetry ? firstSeenNs : log.nowNs();
+        return request.isRetry ? request.firstSeenNs : log.nowNs();
     }
 
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
-        if (!isTaken && !isRetry) {
-            firstSeenNs = log.nowNs();
+        if (isTaken) {
+            request.freshRead = 0;
+            request.restart();
+        } else {
+            request.firstSeenNs = arrivedNs();
+            request.lastAttemptNs = log.nowNs();
         }
-        isRetry = !isTaken;
-        freshRead = isTaken ? 0 : freshRead;
-        if (isTaken && progress != null) {
-            progress.reset();
-            progress = null;
-        }
-    }
-
-    /** Lets the current request run again after a delay; 1 means in the next iteration. */
-    public Outcome retryIn(final long delayNs) {
-        retryAtNs = log.nowNs() + delayNs;
-        return Outcome.AFTER_PAUSE;
-    }
-
-    long retryAtNs() {
-        return retryAtNs;
+        request.isRetry = !isTaken;
     }
 
     /** Whether this node has all entries that were committed anywhere before the current request. */
-    public boolean isFresh() {
-        return isDraft || (freshRead > 0 && log.freshRead() >= freshRead);
-    }
-
-    /** Makes the current request wait until it {@link #isFresh}, or answers with an error if that takes too long. */
-    public Outcome awaitFresh() {
-        if (freshRead == 0) {
-            freshRead = log.requestFreshRead();
-            retryAtNs = log.nowNs() + log.uncertainAfterNs();
-        }
-        if (freshRead != ReplicatedLog.NOT_LEADER && log.nowNs() < retryAtNs) {
-            return Outcome.AFTER_FRESH_READ;
-        }
-        return log.isLeader() ? fail("NOLEADER this node could not confirm that it leads; try again") : redirect();
+    boolean isFresh() {
+        return request.freshRead > 0 && log.freshRead() >= request.freshRead;
     }
 
     /** Until when the current request may wait for an election. */
@@ -299,6 +247,19 @@ public final class CommandContext {
 
     public WriterOrder writerOrder() {
         return writerOrder;
+    }
+
+    /** Notes that the client has been told to repeat a writer's number. The writer is 0 if the request has none. */
+    public void onRefused(final long writer, final long seq) {
+        if (writer != 0) {
+            writerOrder.onRefused(writer, seq);
+            hasQuit |= writerOrder.isOverflowed();
+        }
+    }
+
+    /** Whether a writer's append must wait for the replies to requests of an earlier term. */
+    public boolean mayHaveLostRequests() {
+        return writerOrder.mustWait(log.term(), pending);
     }
 
     /** Whether the connection is between MULTI and EXEC. */

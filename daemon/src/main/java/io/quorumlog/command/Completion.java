@@ -1,12 +1,17 @@
 package io.quorumlog.command;
 
-/** Writes the reply to a pending request once its outcome is known. Stateless: the request's values are in its slot. */
+/** Writes the reply to a pending request, once {@link PendingReplies} has decided it. The request's values are in its slot. */
+@FunctionalInterface
 public interface Completion {
-    /**
-     * Writes the reply if the outcome is known.
-     *
-     * @param slot its oldest slot is the request's
-     * @return whether the reply was written; if not, this is called again when the node has made progress
-     */
-    boolean complete(PendingReplies slot, CommandContext context);
+    void succeed(PendingReplies slot, CommandContext context);
+
+    /** The error if it is unknown whether the request's entry is committed. */
+    default String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+        return Errors.UNCERTAIN;
+    }
+
+    /** The request has failed. Returns whether the client is to be told, as opposed to disconnected. */
+    default boolean onFailure(final PendingReplies slot, final CommandContext context) {
+        return true;
+    }
 }

@@ -8,7 +8,7 @@ import io.quorumlog.codec.server.RespLimits;
 import java.util.Locale;
 import java.util.Set;
 
-/** Errors for requests that are wrong in themselves, whatever the node's state. Each begins with its code. */
+/** The errors that several commands share. Each begins with its code. */
 public final class Errors {
     /** Digits of the largest number. If an argument is correct and longer than this, it is a payload. */
     private static final int LONGEST_NUMBER = 19;
@@ -21,6 +21,20 @@ public final class Errors {
                             + " BLMOVE LREM LTRIM SCARD SISMEMBER SPOP SSCAN ZCARD ZINCRBY ZREM ZREVRANGE ZSCAN ZSCORE"
                             + " SETBIT GETBIT PFADD GEOADD FCALL PUBLISH SPUBLISH PUBSUB KEYS RENAME EXPIREAT PEXPIREAT")
                     .split(" "));
+
+    public static final String UNCERTAIN =
+            "UNCERTAIN leadership was lost before the change was committed: it may or may not have taken effect";
+    public static final String UNCERTAIN_REPEAT =
+            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect; repeat the request";
+    public static final String UNCERTAIN_RETRY =
+            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect; it is safe to retry";
+    public static final String UNCONFIRMED_LEADER = "NOLEADER this node could not confirm that it leads; try again";
+
+    // Applications compare these with the texts of Redis.
+    public static final String SYNTAX = "ERR syntax error";
+    public static final String INVALID_INTEGER = "ERR value is not an integer or out of range";
+    public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
+    public static final String NO_SUCH_KEY = "ERR no such key";
 
     private Errors() {}
 

@@ -1,6 +1,7 @@
 package io.quorumlog.command;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.status.Traffic;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,8 @@ public final class NodeContext {
     private final ReplicatedLog log;
     private final long transferTimeoutNs;
     private final LostTerms lostTerms = new LostTerms();
+    private final Result result = new Result();
+    private final ArgumentCursor arguments = new ArgumentCursor();
     private final Traffic traffic = new Traffic();
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
     private final LogRecord view = new LogRecord();
@@ -29,6 +32,29 @@ public final class NodeContext {
 
     public ReplicatedLog log() {
         return log;
+    }
+
+    /** The error that sends a client to the leader. Nothing was appended, so the request may be repeated. */
+    public String notLeader() {
+        if (log.isLeader()) {
+            // NOTLEADER would be untrue, and would send the client away from the right node.
+            return "NOLEADER this node lost and regained leadership; nothing was appended, so try again";
+        }
+        final int leaderId = log.leaderId();
+        final String address = leaderId == 0 ? null : log.clientAddress(leaderId);
+        return address == null
+                ? "NOLEADER no leader is currently known; try again shortly"
+                : "NOTLEADER " + leaderId + " " + address;
+    }
+
+    /** Returns the one result that all requests use, cleared. */
+    public Result newResult() {
+        return result.clear();
+    }
+
+    /** Returns the one cursor that all requests use, at an argument. */
+    public ArgumentCursor arguments(final Request request, final int position) {
+        return arguments.wrap(request, position);
     }
 
     /** How long a leadership transfer waits for its outcome when this node is cut off. */

@@ -1,6 +1,6 @@
 package io.quorumlog.command;
 
-/** What a handler did with a request. Unless it is {@link #TAKEN}, the request stays unconsumed and runs again later. */
+/** What the pipeline did with a request. Unless it is {@link #TAKEN}, the request stays unconsumed and runs again later. */
 public enum Outcome {
     /** It is answered, or a {@link Completion} or an {@link ActiveCommand} will answer it. */
     TAKEN,
@@ -16,10 +16,14 @@ public enum Outcome {
     AFTER_FIRST_COMMIT,
     /** Retry when a leader is known, or at {@link CommandContext#leaderDeadlineNs}. */
     AFTER_ELECTION,
-    /** Retry at the time given to {@link CommandContext#retryIn}. */
-    AFTER_PAUSE,
+    /** Continue in the next iteration, because this one has done enough work. */
+    YIELD,
+    /** Retry after {@link #POLL_NS}, for something that wakes no session. */
+    POLL,
     /** Retry when this node is known to be up to date, or has waited too long for that. */
     AFTER_FRESH_READ;
+
+    public static final long POLL_NS = 1_000_000;
 
     /** Whether the next request may run now. */
     public boolean allowsNext(final CommandContext context) {
@@ -32,8 +36,8 @@ public enum Outcome {
             case AFTER_APPENDS_RESUME -> log.acceptsAppends() || !log.isLeader();
             case AFTER_FIRST_COMMIT -> (log.acceptsAppends() && log.knowsWhatIsCommitted()) || !log.isLeader();
             case AFTER_ELECTION -> log.reachableLeaderId() != 0 || log.nowNs() >= context.leaderDeadlineNs();
-            case AFTER_PAUSE -> log.nowNs() >= context.retryAtNs();
-            case AFTER_FRESH_READ -> context.isFresh() || log.nowNs() >= context.retryAtNs();
+            case YIELD, POLL -> log.nowNs() >= deadlineNs(context);
+            case AFTER_FRESH_READ -> context.isFresh() || log.nowNs() >= deadlineNs(context);
         };
     }
 
@@ -41,7 +45,9 @@ public enum Outcome {
     public long deadlineNs(final CommandContext context) {
         return switch (this) {
             case AFTER_ELECTION -> context.leaderDeadlineNs();
-            case AFTER_PAUSE, AFTER_FRESH_READ -> context.retryAtNs();
+            case YIELD -> context.request().lastAttemptNs + 1;
+            case POLL -> context.request().lastAttemptNs + POLL_NS;
+            case AFTER_FRESH_READ -> context.request().freshDeadlineNs;
             default -> Long.MAX_VALUE;
         };
     }

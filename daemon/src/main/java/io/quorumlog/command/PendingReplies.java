@@ -18,6 +18,10 @@ public final class PendingReplies {
     private static final int SECOND_DETAIL = 3;
     private static final int DETAILED_WIDTH = 4;
 
+    /** What a request awaits is stored above the bits of its number. */
+    private static final int AWAIT_SHIFT = 60;
+
+    private static final Await[] AWAITS = Await.values();
     private static final Completion[] NO_COMPLETIONS = {};
     private static final long[] NO_VALUES = {};
 
@@ -35,6 +39,7 @@ public final class PendingReplies {
 
     private final int maxCapacity;
     private final ReplySlots slots;
+    private final ReplicatedLog log;
     private Completion[] completions = NO_COMPLETIONS;
     private long[] values = NO_VALUES; // A slot's values are adjacent, so that they share a cache line.
     private int width = PLAIN_WIDTH; // values per slot; grows with the first slot that has details
@@ -43,9 +48,10 @@ public final class PendingReplies {
     private long deadlineNs = Long.MAX_VALUE;
 
     /** @param maxCapacity a power of two */
-    PendingReplies(final int maxCapacity, final ReplySlots slots) {
+    PendingReplies(final int maxCapacity, final NodeContext node) {
         this.maxCapacity = maxCapacity;
-        this.slots = slots;
+        slots = node.slots();
+        log = node.log();
     }
 
     public boolean isEmpty() {
@@ -74,36 +80,53 @@ public final class PendingReplies {
     }
 
     /**
-     * Queues a request. The ring must not be full.
+     * Queues a request that this leader has just run. The ring must not be full.
      *
-     * @param number the index of its entry, or the number of its read
-     * @param term in which it was accepted
+     * @param earlierIndex for {@link Await#EARLIER_ENTRY}
+     * @param second a detail for the completion, like {@code first}; not available with {@link Await#READ_BARRIER}
      */
-    public void add(final Completion completion, final long number, final long term) {
+    public void add(
+            final Completion completion,
+            final Await await,
+            final long earlierIndex,
+            final long first,
+            final long second) {
+        final long number = switch (await) {
+            case NOTHING, EARLIER_ENTRY -> earlierIndex;
+            case OWN_ENTRY, LAST_OF_SEVERAL_ENTRIES -> log.lastIndex();
+            case CONFIRMATION, READ_BARRIER -> log.requestRead();
+        };
+        final long last = await == Await.READ_BARRIER ? log.lastIndex() : second;
         if (tail - head == completions.length) {
             grow();
         }
-        final int slot = slot(tail++);
-        completions[slot] = completion;
-        values[slot * width + NUMBER] = number;
-        values[slot * width + TERM] = term;
-    }
-
-    /** Gives the request that was just added two more values. */
-    public void addDetails(final long first, final long second) {
-        if (width == PLAIN_WIDTH) {
+        if (width == PLAIN_WIDTH && (first | last) != 0) {
             resize(completions.length, DETAILED_WIDTH);
         }
-        values[slot(tail - 1) * width + FIRST_DETAIL] = first;
-        values[slot(tail - 1) * width + SECOND_DETAIL] = second;
+        final int slot = slot(tail++);
+        completions[slot] = completion;
+        values[slot * width + NUMBER] = number | (long) await.ordinal() << AWAIT_SHIFT;
+        values[slot * width + TERM] = log.term();
+        if (width == DETAILED_WIDTH) {
+            values[slot * width + FIRST_DETAIL] = first;
+            values[slot * width + SECOND_DETAIL] = last;
+        }
     }
 
     /** Answers, in order, all requests that are decided. It stops while the client does not read, which bounds the output. */
     public void answer(final CommandContext context) {
         deadlineNs = Long.MAX_VALUE;
         while (head < tail && !context.output().isOverfull()) {
-            if (!completions[slot(head)].complete(this, context)) {
+            final Completion completion = completions[slot(head)];
+            final Fate fate = fate(context);
+            if (fate == Fate.OPEN) {
                 return;
+            }
+            if (fate == Fate.COMMITTED) {
+                completion.succeed(this, context);
+            } else if (completion.onFailure(this, context)) {
+                context.replies()
+                        .error(fate == Fate.REPLACED ? context.node().notLeader() : completion.uncertain(this, fate));
             }
             head++;
         }
@@ -115,7 +138,7 @@ public final class PendingReplies {
     // The oldest request, for its completion.
 
     public long number() {
-        return values[slot(head) * width + NUMBER];
+        return values[slot(head) * width + NUMBER] & ((1L << AWAIT_SHIFT) - 1);
     }
 
     public long term() {
@@ -123,15 +146,37 @@ public final class PendingReplies {
     }
 
     public long firstDetail() {
-        return values[slot(head) * width + FIRST_DETAIL];
+        return width == PLAIN_WIDTH ? 0 : values[slot(head) * width + FIRST_DETAIL];
     }
 
     public long secondDetail() {
-        return values[slot(head) * width + SECOND_DETAIL];
+        return width == PLAIN_WIDTH ? 0 : values[slot(head) * width + SECOND_DETAIL];
+    }
+
+    private Fate fate(final CommandContext context) {
+        return switch (AWAITS[(int) (values[slot(head) * width + NUMBER] >>> AWAIT_SHIFT)]) {
+            case NOTHING -> Fate.COMMITTED;
+            case OWN_ENTRY -> fateOfEntry(context);
+            case LAST_OF_SEVERAL_ENTRIES -> {
+                final Fate last = fateOfEntry(context);
+                yield last == Fate.REPLACED ? Fate.UNCERTAIN : last;
+            }
+            case EARLIER_ENTRY -> fateOfRead(0, number());
+            case CONFIRMATION -> fateOfRead(number(), 0);
+            case READ_BARRIER -> fateOfRead(number(), secondDetail());
+        };
+    }
+
+    /** The rule for a linearizable read: the term is the same, leadership is confirmed, and what was read is committed. */
+    private Fate fateOfRead(final long read, final long index) {
+        if (!isInLeadersTerm()) {
+            return Fate.REPLACED;
+        }
+        return (read == 0 || log.confirmedRead() >= read) && log.commitIndex() >= index ? Fate.COMMITTED : Fate.OPEN;
     }
 
     /** Whether this node still leads the term in which it accepted the request. */
-    public boolean isInLeadersTerm(final ReplicatedLog log) {
+    private boolean isInLeadersTerm() {
         return log.isLeader() && log.term() == term();
     }
 
@@ -144,17 +189,16 @@ public final class PendingReplies {
      * and fails. The member that still holds 5@2 can be elected for term 4 by those that never saw 5@3, and commit 5@2. Had
      * this node answered "not in the log", the client would have appended twice.
      */
-    public Fate fate(final CommandContext context) {
-        final ReplicatedLog log = context.log();
+    private Fate fateOfEntry(final CommandContext context) {
         if (log.commitIndex() >= number()) {
             // A leader never replaces its own entries, and nearly all are answered while it leads.
-            return isInLeadersTerm(log) ? Fate.COMMITTED : fateOfCommitted(number(), term(), log);
+            return isInLeadersTerm() ? Fate.COMMITTED : fateOfCommitted(number(), term());
         }
         // Terms never decrease along a log, and every later leader has the newer committed entry.
         if (log.commitIndex() > 0 && log.termAt(log.commitIndex()) > term()) {
             return Fate.REPLACED;
         }
-        if (isInLeadersTerm(log)) {
+        if (isInLeadersTerm()) {
             return Fate.OPEN;
         }
         final long nowNs = log.nowNs();
@@ -170,7 +214,7 @@ public final class PendingReplies {
      * If the entry committed at the index is trimmed, the first known term may still decide: terms never decrease along a log,
      * and only this node has appended entries of {@code term}, without gaps.
      */
-    private static Fate fateOfCommitted(final long index, final long term, final ReplicatedLog log) {
+    private Fate fateOfCommitted(final long index, final long term) {
         final long known = Math.max(index, log.baseIndex());
         final long knownTerm = log.termAt(known);
         if (knownTerm == term) {

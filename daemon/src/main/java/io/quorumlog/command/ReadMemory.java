@@ -21,4 +21,9 @@ public final class ReadMemory {
         takenBytes += growth;
         return true;
     }
+
+    /** Whether this much is free. To be asked before a change, which can't be undone. */
+    public boolean fits(final int bytes) {
+        return resize(0, bytes) && resize(bytes, 0);
+    }
 }

@@ -94,10 +94,6 @@ public interface ReplicatedLog {
     /** Index of the last committed client entry; 0 if there is none. */
     long committedClientIndex();
 
-    /**
-     * While a {@linkplain Proposer#draft draft} is open, this and {@link #confirmedRead} are {@link Long#MAX_VALUE}. So the
-     * commands of a transaction reply at once, and only EXEC waits.
-     */
     long commitIndex();
 
     /** Term of the entry at an index from {@link #baseIndex()} to {@link #lastIndex()}. */

@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.status.ErrorCounts;
+import io.quorumlog.stream.index.StreamId;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -64,26 +65,6 @@ public final class Replies {
     /** Whether so much is queued that nothing may be answered now. */
     public boolean isOverfull() {
         return output.isOverfull();
-    }
-
-    /**
-     * Answers that another member leads, or that no leader is known. Nothing was appended, and the request may be
-     * repeated there, or later.
-     *
-     * <p>This node may have lost leadership after it took the request, and have it back by now. Then NOTLEADER would be
-     * untrue, and would send the client away from the right node. The client is told to repeat, as by NOLEADER.
-     */
-    public void notLeader(final ReplicatedLog log) {
-        if (log.isLeader()) {
-            error("NOLEADER this node lost and regained leadership; nothing was appended, so try again");
-            return;
-        }
-        final int leaderId = log.leaderId();
-        final String address = leaderId == 0 ? null : log.clientAddress(leaderId);
-        error(
-                address == null
-                        ? "NOLEADER no leader is currently known; try again shortly"
-                        : "NOTLEADER " + leaderId + " " + address);
     }
 
     /** Answers that entries are gone which a client wants to read. */
@@ -177,5 +158,19 @@ public final class Replies {
 
     private static byte[] ascii(final String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    public void id(final long ms, final long sequence) {
+        IdText.write(output, ms, sequence);
+    }
+
+    public void id(final StreamId id) {
+        id(id.ms(), id.sequence());
+    }
+
+    /** A pair of a map. */
+    public void field(final String name, final long value) {
+        bulk(name);
+        integer(value);
     }
 }

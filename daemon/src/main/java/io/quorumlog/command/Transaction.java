@@ -292,4 +292,11 @@ public final class Transaction {
     public int lastSeqPosition() {
         return lastSeqPosition;
     }
+
+    /** Has no effect before the end of an open transaction, which may have to run again. */
+    public void unwatch() {
+        if (!isOpen()) {
+            watched().clear();
+        }
+    }
 }

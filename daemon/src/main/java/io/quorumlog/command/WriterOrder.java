@@ -76,4 +76,10 @@ public final class WriterOrder {
         }
         return lastSeq >= seq - 1 ? 0 : Math.max(numbers.lowest(), lastSeq + 1);
     }
+
+    /** The error for a number that {@linkplain #mustFollow must follow} an earlier one. */
+    public static String repeatFrom(final long earlier) {
+        return "NOLEADER the leader has changed, and an earlier request of this writer was"
+                + " not accepted; repeat all unanswered requests in order, from number " + earlier;
+    }
 }

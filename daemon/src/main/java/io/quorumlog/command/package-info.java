@@ -1,16 +1,11 @@
 /**
- * What a command handler works with. A handler is a static method that takes the request and the connection's
- * {@link io.quorumlog.command.CommandContext}, and returns an {@link io.quorumlog.command.Outcome}. It answers in one of
- * three ways:
- *
- * <ul>
- *   <li>at once, through {@link io.quorumlog.command.Replies};
- *   <li>after a commit or a confirmed read, through a {@link io.quorumlog.command.Completion};
- *   <li>over time, as an {@link io.quorumlog.command.ActiveCommand} that blocks or streams.
- * </ul>
+ * The request pipeline's vocabulary. A {@link io.quorumlog.command.Handler} reads its arguments with an
+ * {@link io.quorumlog.command.ArgumentCursor}, and returns a {@link io.quorumlog.command.Result}.
+ * {@link io.quorumlog.command.Admission} decides whether it may run, and {@link io.quorumlog.command.PendingReplies} when
+ * its reply may be sent. A command that blocks or streams continues as an {@link io.quorumlog.command.ActiveCommand}.
  *
  * <p>No I/O, clock or threads: everything that a handler needs from the node is in
- * {@link io.quorumlog.command.ReplicatedLog}.
+ * {@link io.quorumlog.command.NodeContext}.
  */
 @NullMarked
 package io.quorumlog.command;

@@ -184,7 +184,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long commitIndex() {
-        return proposer.staged().isOpen() ? Long.MAX_VALUE : raft.commitIndex();
+        return raft.commitIndex();
     }
 
     @Override
@@ -269,9 +269,7 @@ final class ReplicaCommands implements ReplicatedLog {
 
     @Override
     public long confirmedRead() {
-        if (proposer.staged().isOpen()) {
-            return Long.MAX_VALUE;
-        }
+
         final long read = raft.confirmedRead();
         trace.onReadConfirmed(read);
         return read;

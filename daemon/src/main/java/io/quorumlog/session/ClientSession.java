@@ -176,7 +176,7 @@ public final class ClientSession {
 
     private boolean dispatch(final Request request) {
         final Command command = request.command();
-        if (!isTaken(CommandDispatcher.dispatch(command, request, context))) {
+        if (!isTaken(sessions.dispatcher().dispatch(command, request, context))) {
             return false;
         }
         isLeaving |= context.takeRedirected() && leavesWhenRedirected;

@@ -3,48 +3,30 @@ package io.quorumlog.session;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.Admission;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.NodeContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.admin.ControlCommands;
-import io.quorumlog.command.admin.EventsCommand;
-import io.quorumlog.command.admin.MembershipCommand;
-import io.quorumlog.command.admin.MetricsCommand;
-import io.quorumlog.command.admin.StatusCommands;
-import io.quorumlog.command.admin.TransferCommand;
+import io.quorumlog.command.Route;
+import io.quorumlog.command.Subcommands;
 import io.quorumlog.command.compat.ConnectionCommands;
-import io.quorumlog.command.compat.HelloCommand;
-import io.quorumlog.command.compat.SentinelCommands;
 import io.quorumlog.command.compat.Subscriptions;
-import io.quorumlog.command.log.AppendCommands;
-import io.quorumlog.command.log.ReadCommand;
-import io.quorumlog.command.stream.AckCommand;
-import io.quorumlog.command.stream.AddCommand;
-import io.quorumlog.command.stream.ClaimCommands;
-import io.quorumlog.command.stream.ConfigCommand;
-import io.quorumlog.command.stream.DeleteCommands;
-import io.quorumlog.command.stream.EditCommands;
-import io.quorumlog.command.stream.ExpiryCommands;
-import io.quorumlog.command.stream.GroupCommand;
-import io.quorumlog.command.stream.GroupRead;
-import io.quorumlog.command.stream.InfoCommand;
-import io.quorumlog.command.stream.KeyCommands;
-import io.quorumlog.command.stream.PendingCommand;
-import io.quorumlog.command.stream.RangeCommands;
-import io.quorumlog.command.stream.StreamWatch;
-import io.quorumlog.command.stream.TransactionConditions;
-import io.quorumlog.command.stream.WaitCommand;
+import io.quorumlog.command.reply.ReplyStage;
 import io.quorumlog.command.transaction.TransactionCommands;
-import io.quorumlog.command.writer.AppendOnceCommands;
-import io.quorumlog.command.writer.WriterCommands;
-import java.util.concurrent.TimeUnit;
 
-/** Applies the checks that all commands share, and calls the handler. */
+/** Takes every request through the same stages: parse, admit, prefetch, apply, and then {@link ReplyStage}. One per node. */
 final class CommandDispatcher {
-    private CommandDispatcher() {}
+    private final Handlers handlers;
+
+    CommandDispatcher(final NodeContext node) {
+        handlers = new Handlers(node);
+    }
 
     /** @param command null if the request names none */
-    static Outcome dispatch(final Command command, final Request request, final CommandContext context) {
+    Outcome dispatch(final Command command, final Request request, final CommandContext context) {
         final boolean isQueued =
                 context.isInTransaction() && command != null && !command.is(CommandFlag.ALLOWED_IN_MULTI);
         if (command != null
@@ -90,9 +72,11 @@ final class CommandDispatcher {
         if (command == null) {
             return Errors.unknownCommand(request);
         }
-        return command.takes(request.argumentCount())
-                ? context.auth().refusal(command, request.argumentCount())
-                : Errors.wrongNumberOfArguments(command);
+        if (!command.takes(request.argumentCount())) {
+            return Errors.wrongNumberOfArguments(command);
+        }
+        final String denial = context.auth().refusal(command, request.argumentCount());
+        return denial != null ? denial : Subcommands.error(command, request);
     }
 
     /** Starts the reply to a request whose text is too long to buffer. */
@@ -112,78 +96,26 @@ final class CommandDispatcher {
         return context.hasSent(Command.SENTINEL) || context.isSubscriber();
     }
 
-    private static Outcome run(final Command command, final Request request, final CommandContext context) {
-        return switch (command) {
-            case APPEND -> AppendCommands.append(request, context);
-            case APPENDIF -> AppendCommands.appendIf(request, context);
-            case LAST -> AppendCommands.last(request, context);
-            case WRITER -> WriterCommands.writer(request, context);
-            case APPENDONCE -> AppendOnceCommands.appendOnce(request, context);
-            case APPENDIFONCE -> AppendOnceCommands.appendIfOnce(request, context);
-            case OUTCOME -> WriterCommands.outcome(request, context);
-            case WRITEREND -> WriterCommands.end(request, context);
-            case WRITERS -> WriterCommands.list(request, context);
-            case READ -> ReadCommand.read(request, context);
-            case TAIL -> ReadCommand.tail(request, context);
-            case XADD -> AddCommand.xadd(request, context);
-            case XRANGE -> RangeCommands.xrange(request, false, context);
-            case XREVRANGE -> RangeCommands.xrange(request, true, context);
-            case XREAD -> StreamWatch.xread(request, context);
-            case XLEN -> RangeCommands.xlen(request, context);
-            case XTRIM -> EditCommands.xtrim(request, context);
-            case XSETID -> EditCommands.xsetid(request, context);
-            case XCFGSET -> ConfigCommand.xcfgset(request, context);
-            case XDEL -> DeleteCommands.xdel(request, context);
-            case XINFO -> InfoCommand.xinfo(request, context);
-            case XGROUP -> GroupCommand.xgroup(request, context);
-            case XREADGROUP -> GroupRead.xreadgroup(request, context);
-            case XACK -> AckCommand.xack(request, context);
-            case XPENDING -> PendingCommand.xpending(request, context);
-            case XCLAIM -> ClaimCommands.xclaim(request, context);
-            case XAUTOCLAIM -> ClaimCommands.xautoclaim(request, context);
-            case DEL, UNLINK -> DeleteCommands.del(request, context);
-            case FLUSHDB, FLUSHALL -> KeyCommands.flush(request, context);
-            case EXISTS -> KeyCommands.exists(request, context);
-            case TYPE -> KeyCommands.type(request, context);
-            case SCAN -> KeyCommands.scan(request, context);
-            case DBSIZE -> KeyCommands.dbsize(request, context);
-            case EXPIRE -> ExpiryCommands.expire(request, TimeUnit.SECONDS, context);
-            case PEXPIRE -> ExpiryCommands.expire(request, TimeUnit.MILLISECONDS, context);
-            case TTL -> ExpiryCommands.ttl(request, TimeUnit.SECONDS, context);
-            case PTTL -> ExpiryCommands.ttl(request, TimeUnit.MILLISECONDS, context);
-            case PERSIST -> ExpiryCommands.persist(request, context);
-            case STATUS -> StatusCommands.status(request, context);
-            case INFO -> StatusCommands.info(request, context);
-            case LEADER -> StatusCommands.leader(context);
-            case MEMBERS -> StatusCommands.members(context);
-            case HELP -> StatusCommands.help(context);
-            case METRICS -> MetricsCommand.metrics(context);
-            case EVENTS -> EventsCommand.events(request, context);
-            case TRANSFER -> TransferCommand.transfer(request, context);
-            case TRIM -> ControlCommands.trim(request, context);
-            case ADD -> MembershipCommand.add(request, context);
-            case REMOVE -> MembershipCommand.remove(request, context);
-            case REPLACE -> MembershipCommand.replace(request, context);
-            case LEVEL -> ControlCommands.level(request, context);
-            case PING -> ConnectionCommands.ping(request, context);
-            case ECHO -> ConnectionCommands.echo(request, context);
-            case AUTH -> ConnectionCommands.auth(request, context);
-            case CLIENT -> ConnectionCommands.client(request, context);
-            case SELECT -> ConnectionCommands.select(request, context);
-            case COMMAND -> ConnectionCommands.command(context);
-            case QUIT -> ConnectionCommands.quit(context);
-            case HELLO -> HelloCommand.hello(request, context);
-            case MULTI -> TransactionCommands.multi(context);
-            case EXEC -> TransactionCommands.exec(request, context, CommandDispatcher::run);
-            case DISCARD -> TransactionCommands.discard(context);
-            case WATCH -> TransactionConditions.watch(request, context);
-            case UNWATCH -> TransactionConditions.unwatch(context);
-            case WAIT -> WaitCommand.run(request, false, context);
-            case WAITAOF -> WaitCommand.run(request, true, context);
-            case SENTINEL -> SentinelCommands.sentinel(request, context);
-            case ROLE -> SentinelCommands.role(context);
-            case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->
-                Subscriptions.of(context).change(command, request);
-        };
+    private Outcome run(final Command command, final Request request, final CommandContext context) {
+        final Handler handler = handlers.of(command, context);
+        final ArgumentCursor arguments = context.node().arguments(request, 1);
+        handler.parse(arguments);
+        final String error = arguments.error();
+        if (error != null) {
+            return context.fail(error);
+        }
+        final Route route = handler.route(request);
+        final Outcome refusal = Admission.check(command, route, context);
+        if (refusal != null) {
+            if (refusal == Outcome.TAKEN) {
+                handler.onNotAdmitted(!context.log().isLeader(), context);
+            }
+            return refusal;
+        }
+        if (!handler.prefetch(request, context)) {
+            return Outcome.YIELD;
+        }
+        return ReplyStage.send(
+                command, route, handler.apply(request, context, context.node().newResult()), context);
     }
 }

@@ -25,6 +25,7 @@ public final class Sessions {
     private final ReplicatedLog log;
     private final SessionSettings settings;
     private final NodeContext node;
+    private final CommandDispatcher dispatcher;
     private final TailSweep tails = new TailSweep();
 
     private final Subscribers subscribers;
@@ -55,6 +56,7 @@ public final class Sessions {
         this.log = log;
         this.settings = settings;
         this.node = new NodeContext(log, settings.transferTimeoutNs());
+        this.dispatcher = new CommandDispatcher(node);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(log);
     }
@@ -196,6 +198,10 @@ public final class Sessions {
     /** Replies with an error since the node started, in the order of {@link ErrorCounts#CODES}. */
     public long[] errorsTotal() {
         return node.traffic().errors().copy();
+    }
+
+    CommandDispatcher dispatcher() {
+        return dispatcher;
     }
 
     Subscribers subscribers() {

@@ -31,6 +31,7 @@ public final class Streams {
     private final StreamWriter writer;
     private final StreamTree tree;
     private final Groups groups;
+    private final StreamOperations operations;
     private final Watches watches;
     private final IdmpRows idmp;
     private final Row row = new Row();
@@ -51,6 +52,7 @@ public final class Streams {
         writer = new StreamWriter(
                 log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);
         tree = new StreamTree(reader);
+        operations = new StreamOperations(this);
     }
 
     /**
@@ -141,6 +143,10 @@ public final class Streams {
         writer.delete();
         writer.endBatch();
         return true;
+    }
+
+    public StreamOperations operations() {
+        return operations;
     }
 
     public Groups groups() {

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Creates, lists and removes writers. The table must be ready. Each change is the log's last entry when it returns. */
+/** Creates, lists and removes writers. The table must be ready. The caller ends the batch. */
 public final class WriterRegistry {
     public static final int MAX_NAME_LENGTH = 64;
     /** IDs are below this. */
@@ -131,7 +131,7 @@ public final class WriterRegistry {
         scratch.putLong(WriterRow.KEY_LENGTH + WriterRow.INSTANCE, instance, LITTLE_ENDIAN);
         scratch.putBytes(WriterRow.KEY_LENGTH + WriterRow.NAME, name.getBytes(US_ASCII));
         proposer.put(scratch, WriterRow.KEY_LENGTH, WriterRow.NAME + name.length());
-        proposer.endBatch();
+
         return holderOf(id);
     }
 
@@ -181,7 +181,7 @@ public final class WriterRegistry {
         }
         WriterRow.putKey(scratch, writer.id());
         proposer.delete(scratch, WriterRow.KEY_LENGTH);
-        proposer.endBatch();
+
         return true;
     }
 

@@ -9,6 +9,7 @@ import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.WorkBudget;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -110,7 +111,6 @@ public final class Writers {
         }
         patch.putLong(WriterRow.LAST_SEQ, seq, LITTLE_ENDIAN);
         proposer.patch(row, patch, Long.BYTES);
-        proposer.endBatch();
         return true;
     }
 
@@ -120,9 +120,19 @@ public final class Writers {
      * @param search one connection's progress
      * @return its index, or one of the constants of {@link RunSearch}
      */
-    public long find(final RunSearch search, final long seq, final long term, final long nowNs) {
+    public long find(final RunSearch search, final long seq, final long nowNs) {
         proposer.endBatch();
         runs.time(nowNs);
-        return search.find(runs, selected, value, seq, term);
+        return search.find(runs, selected, value, seq, log.term());
+    }
+
+    /** Appends the selected writer's entry with a new number. Returns false if Raft accepts nothing now. */
+    public boolean append(final long seq, final DirectBuffer payload, final int offset, final int length) {
+        if (!proposer.reserve(1, length, EFFECT_BYTES)) {
+            return false;
+        }
+        record(seq);
+        proposer.appendInBatch(payload, offset, length, true);
+        return true;
     }
 }

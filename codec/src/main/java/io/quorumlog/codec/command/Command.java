@@ -4,15 +4,22 @@ import static io.quorumlog.codec.command.CommandFlag.ADMIN_WITH_ARGUMENT;
 import static io.quorumlog.codec.command.CommandFlag.ALLOWED_IN_MULTI;
 import static io.quorumlog.codec.command.CommandFlag.ALLOWED_WHEN_SUBSCRIBED;
 import static io.quorumlog.codec.command.CommandFlag.AS_IN_REDIS;
+import static io.quorumlog.codec.command.CommandFlag.BLOCKS_IN_ELECTION;
+import static io.quorumlog.codec.command.CommandFlag.CONTROL;
 import static io.quorumlog.codec.command.CommandFlag.ECHOES_TEXT;
+import static io.quorumlog.codec.command.CommandFlag.ENDS_BATCH;
 import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
 import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
 import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
+import static io.quorumlog.codec.command.CommandFlag.NEEDS_DISK_SPACE;
 import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
+import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
 import static io.quorumlog.codec.command.CommandSpec.ANY;
 import static io.quorumlog.codec.command.CommandSpec.arguments;
 
+import io.quorumlog.codec.record.Level;
 import java.util.Locale;
+import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,30 +41,35 @@ public enum Command {
             .help("last payload", "appends only if the last client entry has index last (0: empty log)")),
     WRITER(arguments(0, 2)
             .first("name")
+            .level(Level.WRITERS)
             .needs(Permission.APPEND)
-            .flags(LEADER_ONLY)
+            .flags(LEADER_ONLY, ENDS_BATCH)
             .help("[name [instance]]", "registers an exactly-once writer and returns its ID and last sequence number")),
     APPENDONCE(arguments(3, 3)
             .first("writer")
             .endsWithPayload()
+            .level(Level.WRITERS)
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED)
             .help("writer seq payload", "appends exactly once; a repeat returns the first attempt's index")),
     APPENDIFONCE(arguments(4, 4)
             .first("writer")
             .endsWithPayload()
+            .level(Level.WRITERS)
             .needs(Permission.APPEND)
             .flags(LEADER_ONLY, PIPELINED)
             .help("writer seq last payload", "APPENDONCE with the condition of APPENDIF")),
     OUTCOME(arguments(2, 2)
             .first("writer")
+            .level(Level.WRITERS)
             .needs(Permission.APPEND)
-            .flags(LEADER_ONLY)
+            .flags(LEADER_ONLY, ENDS_BATCH)
             .help("writer seq", "returns the index of seq, or 0 and gives up all unused numbers up to seq")),
     WRITEREND(arguments(1, 1)
             .first("writer")
+            .level(Level.WRITERS)
             .needs(Permission.APPEND)
-            .flags(LEADER_ONLY)
+            .flags(LEADER_ONLY, ENDS_BATCH)
             .help("writer", "removes a writer and frees its name")),
     WRITERS(arguments(0, 1)
             .first("after")
@@ -65,7 +77,7 @@ public enum Command {
             .help("[after]", "lists a page of writers: ID, name, last sequence number, last index")),
     MULTI(arguments(0, 0).flags(PIPELINED).help("", "starts a transaction of appends and stream commands")),
     EXEC(arguments(0, 0)
-            .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI)
+            .flags(LEADER_ONLY, PIPELINED, ALLOWED_IN_MULTI, SEARCHES)
             .help("", "runs the transaction atomically, and returns all its replies")),
     DISCARD(arguments(0, 0).flags(PIPELINED, ALLOWED_IN_MULTI).help("", "drops the transaction")),
     READ(arguments(1, 7)
@@ -84,66 +96,62 @@ public enum Command {
             .flags(LEADER_ONLY, PIPELINED, IN_CLI)
             .help("[FRESH]", "returns the index of the last committed client entry (0: none); with FRESH on any node")),
     XADD(arguments(4, ANY)
+            .level(Level.STREAMS)
             .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS, NEEDS_DISK_SPACE)
             .help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
     XRANGE(arguments(3, ANY)
-            .flags(AS_IN_REDIS)
+            .readsStreams()
             .help("key start end [COUNT n]", "reads a stream's messages between two IDs; - and + are its ends")),
-    XREVRANGE(arguments(3, ANY).flags(AS_IN_REDIS).help("key end start [COUNT n]", "the same, newest first")),
+    XREVRANGE(arguments(3, ANY).readsStreams().help("key end start [COUNT n]", "the same, newest first")),
     XREAD(arguments(3, ANY)
-            .flags(AS_IN_REDIS)
+            .readsStreams()
             .help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
-    XLEN(arguments(1, 1).flags(AS_IN_REDIS).help("key", "returns the number of a stream's messages")),
-    XTRIM(arguments(3, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
-            .help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
-    XDEL(arguments(2, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
-            .help("key id ...", "removes messages from a stream")),
-    XSETID(arguments(2, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
-            .help("key id", "sets a stream's last ID")),
+    XLEN(arguments(1, 1).readsStreams().help("key", "returns the number of a stream's messages")),
+    XTRIM(arguments(3, ANY).changesStreams().help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
+    XDEL(arguments(2, ANY).changesStreams().help("key id ...", "removes messages from a stream")),
+    XSETID(arguments(2, ANY).changesStreams().help("key id", "sets a stream's last ID")),
     XGROUP(arguments(1, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .changesStreams()
+            .flags(SEARCHES)
+            .subcommand("CREATE", 3, ANY)
+            .subcommand("SETID", 3, ANY)
+            .subcommand("DESTROY", 2, 2)
+            .subcommand("CREATECONSUMER", 3, 3)
+            .subcommand("DELCONSUMER", 3, 3)
+            .subcommand("HELP", 0, 0)
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(arguments(6, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .changesStreams()
+            .flags(SEARCHES, BLOCKS_IN_ELECTION)
             .help("GROUP g c STREAMS key id", "gives consumer c new messages (>), or its pending ones after an ID")),
     XACK(arguments(3, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .changesStreams()
+            .flags(SEARCHES)
             .help("key group id ...", "acknowledges messages, so that they are no longer pending")),
     XPENDING(arguments(2, ANY)
-            .flags(AS_IN_REDIS)
+            .readsStreams()
             .help("key group [start end n]", "counts or lists a group's pending messages")),
     XCLAIM(arguments(5, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .changesStreams()
+            .flags(SEARCHES)
             .help("key group c idle-ms id ...", "gives idle pending messages to consumer c")),
     XAUTOCLAIM(arguments(5, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
+            .changesStreams()
+            .flags(SEARCHES)
             .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
     XINFO(arguments(1, ANY)
-            .flags(AS_IN_REDIS)
+            .readsStreams()
+            .subcommand("STREAM", 1, ANY)
+            .subcommand("GROUPS", 1, 1)
+            .subcommand("CONSUMERS", 2, 2)
+            .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
-    DEL(arguments(1, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
-            .help("key ...", "deletes streams")),
+    DEL(arguments(1, ANY).changesStreams().help("key ...", "deletes streams")),
     SCAN(arguments(1, ANY)
-            .flags(AS_IN_REDIS)
+            .readsStreams()
             .help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
-    EXPIRE(arguments(2, ANY)
-            .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
-            .help("key seconds", "deletes a stream after this time")),
+    EXPIRE(arguments(2, ANY).changesStreams().help("key seconds", "deletes a stream after this time")),
     PING(arguments(0, 1)
             .flags(ECHOES_TEXT, ALLOWED_WHEN_SUBSCRIBED, IN_CLI)
             .help("[text]", "returns PONG, or the text")),
@@ -165,27 +173,31 @@ public enum Command {
             .help("id", "transfers leadership to a member and waits until it leads")),
     ADD(arguments(3, 3)
             .first("id")
+            .level(Level.MEMBERSHIP)
             .needs(Permission.ADMIN)
-            .flags(LEADER_ONLY, IN_CLI)
+            .flags(LEADER_ONLY, IN_CLI, CONTROL)
             .help("id peer client", "adds a member with these addresses, or changes a member's addresses")),
     REMOVE(arguments(1, 1)
             .first("id")
+            .level(Level.MEMBERSHIP)
             .needs(Permission.ADMIN)
-            .flags(LEADER_ONLY, IN_CLI)
+            .flags(LEADER_ONLY, IN_CLI, CONTROL)
             .help("id", "removes a member for good")),
     REPLACE(arguments(4, 4)
             .first("old")
+            .level(Level.MEMBERSHIP)
             .needs(Permission.ADMIN)
-            .flags(LEADER_ONLY, IN_CLI)
+            .flags(LEADER_ONLY, IN_CLI, CONTROL)
             .help("old new peer client", "adds a member, and removes the old one once the new one votes")),
     TRIM(arguments(1, 1)
             .first("index")
+            .level(Level.RETENTION)
             .needs(Permission.ADMIN)
-            .flags(LEADER_ONLY, IN_CLI)
+            .flags(LEADER_ONLY, IN_CLI, CONTROL)
             .help("index", "deletes all entries below an index and returns the new first index")),
     LEVEL(arguments(0, 1)
             .first("level")
-            .flags(ADMIN_WITH_ARGUMENT, IN_CLI)
+            .flags(ADMIN_WITH_ARGUMENT, IN_CLI, CONTROL)
             .help("[n]", "returns the current and highest possible feature level; n raises it (on the leader)")),
     HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
@@ -199,21 +211,22 @@ public enum Command {
 
     // Only Redis libraries send these, so HELP leaves them out.
     HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
-    WATCH(arguments(1, ANY).flags(LEADER_ONLY, AS_IN_REDIS)),
+    WATCH(arguments(1, ANY).level(Level.STREAMS).flags(LEADER_ONLY, AS_IN_REDIS)),
     UNWATCH(arguments(0, 0).flags(AS_IN_REDIS)),
     WAIT(arguments(2, 2).flags(LEADER_ONLY, AS_IN_REDIS)),
     WAITAOF(arguments(3, 3).flags(LEADER_ONLY, AS_IN_REDIS)),
-    XCFGSET(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
-    UNLINK(arguments(1, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
-    EXISTS(arguments(1, ANY).flags(AS_IN_REDIS)),
-    TYPE(arguments(1, 1).flags(AS_IN_REDIS)),
-    DBSIZE(arguments(0, 0).flags(AS_IN_REDIS)),
-    PEXPIRE(arguments(2, ANY).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
-    TTL(arguments(1, 1).flags(AS_IN_REDIS)),
-    PTTL(arguments(1, 1).flags(AS_IN_REDIS)),
-    PERSIST(arguments(1, 1).needs(Permission.APPEND).flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)),
-    FLUSHDB(arguments(0, ANY).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS)),
-    FLUSHALL(arguments(0, ANY).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS)),
+    XCFGSET(arguments(1, ANY).changesStreams()),
+    UNLINK(arguments(1, ANY).changesStreams()),
+    EXISTS(arguments(1, ANY).readsStreams()),
+    TYPE(arguments(1, 1).readsStreams()),
+    DBSIZE(arguments(0, 0).readsStreams()),
+    PEXPIRE(arguments(2, ANY).changesStreams()),
+    TTL(arguments(1, 1).readsStreams()),
+    PTTL(arguments(1, 1).readsStreams()),
+    PERSIST(arguments(1, 1).changesStreams()),
+    FLUSHDB(arguments(0, ANY).level(Level.STREAMS).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
+    FLUSHALL(
+            arguments(0, ANY).level(Level.STREAMS).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
     SENTINEL(arguments(1, ANY)),
     ROLE(arguments(0, 0).flags(IDENTIFIES_LIBRARY)),
     SUBSCRIBE(arguments(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),
@@ -234,6 +247,24 @@ public enum Command {
     /** The command with this name, in any case; null if there is none. Does not allocate. */
     public static @Nullable Command find(final DirectBuffer buffer, final int offset, final int length) {
         return INDEX.find(buffer, offset, length);
+    }
+
+    /** The feature level that it needs. */
+    public int level() {
+        return spec.level;
+    }
+
+    /** Their names, in upper case; empty if it has none. */
+    public Set<String> subcommands() {
+        return spec.subcommands.keySet();
+    }
+
+    /** Like {@link #takes(int)}, for one of the {@link #subcommands}. */
+    public boolean subcommandTakes(final String name, final int wordCount) {
+        final CommandSpec subcommand = spec.subcommands.get(name);
+        return subcommand != null
+                && wordCount - 2 >= subcommand.minArguments
+                && wordCount - 2 <= subcommand.maxArguments;
     }
 
     public boolean is(final CommandFlag flag) {

@@ -2,8 +2,20 @@ package io.quorumlog.codec.command;
 
 /** Properties of a command that the parser, the dispatcher, HELP and the CLI act on. */
 public enum CommandFlag {
-    /** HELP marks it as served only by the leader. */
+    /** Only the leader serves it. */
     LEADER_ONLY,
+    /** Any member serves it, once that has all entries that were committed before the request. */
+    FRESH_READ,
+    /** It appends a control entry, which a new leader can do only after it has committed in its term. */
+    CONTROL,
+    /** Its change ends an atomic batch. Appends share theirs with the other requests of the iteration. */
+    ENDS_BATCH,
+    /** Its work depends on the rows that it finds, so it starts only within the iteration's work budget. */
+    SEARCHES,
+    /** It waits a while if a disk is full. */
+    NEEDS_DISK_SPACE,
+    /** A Redis library's request blocks through an election, instead of being refused. */
+    BLOCKS_IN_ELECTION,
     /** It may start while earlier requests still wait for their replies. */
     PIPELINED,
     /** With an argument it needs {@link Permission#ADMIN}. */

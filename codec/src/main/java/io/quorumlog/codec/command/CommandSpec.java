@@ -1,7 +1,10 @@
 package io.quorumlog.codec.command;
 
+import io.quorumlog.codec.record.Level;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Builds one row of {@link Command}. By default a command needs {@link Permission#READ} and has no line in HELP. */
 final class CommandSpec {
@@ -12,6 +15,8 @@ final class CommandSpec {
     final int maxArguments;
     final EnumSet<CommandFlag> flags = EnumSet.noneOf(CommandFlag.class);
     Permission permission = Permission.READ;
+    final Map<String, CommandSpec> subcommands = new HashMap<>();
+    int level = Level.FIRST;
     int payloadArgument;
     String firstArgument = "argument 1";
     String syntax = "";
@@ -52,6 +57,28 @@ final class CommandSpec {
     CommandSpec help(final String argumentSyntax, final String description) {
         syntax = argumentSyntax;
         help = description;
+        return this;
+    }
+
+    /** The feature level that it needs. */
+    CommandSpec level(final int needed) {
+        level = needed;
+        return this;
+    }
+
+    CommandSpec readsStreams() {
+        return level(Level.STREAMS).flags(CommandFlag.FRESH_READ, CommandFlag.SEARCHES, CommandFlag.AS_IN_REDIS);
+    }
+
+    CommandSpec changesStreams() {
+        return level(Level.STREAMS)
+                .needs(Permission.APPEND)
+                .flags(CommandFlag.LEADER_ONLY, CommandFlag.PIPELINED, CommandFlag.ENDS_BATCH, CommandFlag.AS_IN_REDIS);
+    }
+
+    /** The numbers count the arguments after the subcommand's name. */
+    CommandSpec subcommand(final String name, final int min, final int max) {
+        subcommands.put(name, arguments(min, max));
         return this;
     }
 }

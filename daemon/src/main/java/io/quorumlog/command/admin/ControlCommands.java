@@ -1,84 +1,64 @@
 package io.quorumlog.command.admin;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.status.NodeStatus;
 
-/** TRIM and LEVEL. The leader appends a control entry for each, so that it takes effect on all members. */
-public final class ControlCommands {
-    private ControlCommands() {}
+/** TRIM and LEVEL. Each appends a control entry, so that it takes effect on all members. */
+public final class ControlCommands implements Handler {
+    @Override
+    public Route route(final Request request) {
+        return request.argumentCount() == 1 ? Route.LOCAL : Route.LEADER;
+    }
 
-    public static Outcome trim(final Request request, final CommandContext context) {
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        return request.command() == Command.TRIM ? trim(request, context, result) : level(request, context, result);
+    }
+
+    private static Result trim(final Request request, final CommandContext context, final Result result) {
         final ReplicatedLog log = context.log();
-        if (!log.isLeader() || !log.knowsWhatIsCommitted()) {
-            return notReady(context);
-        }
-        if (log.level() < Level.RETENTION) {
-            return context.fail(LevelMessages.tooLow(log.status(), "TRIM", Level.RETENTION));
-        }
         final long index = request.argumentAsLong(1);
         final long max = log.commitIndex() + 1;
         if (index < 1 || index > max) {
-            return context.fail(Errors.notInRange("index", request, 1, 1, max));
+            return result.error(Errors.notInRange("index", request, 1, 1, max)).atOnce();
         }
-        if (index <= log.firstIndex()) {
-            context.replies().integer(log.firstIndex());
-            return Outcome.TAKEN;
-        }
-        return awaitCommit(log.trim(index), Reply.FIRST_INDEX, "TRIM " + index, context);
+        return index <= log.firstIndex()
+                ? result.integer(log.firstIndex()).atOnce()
+                : result.of(Reply.FIRST_INDEX, 0, 0).audited("TRIM " + index).changed(log.trim(index) > 0);
     }
 
-    public static Outcome level(final Request request, final CommandContext context) {
-        final ReplicatedLog log = context.log();
+    private static Result level(final Request request, final CommandContext context, final Result result) {
+        final NodeStatus status = context.log().status();
         if (request.argumentCount() == 1) {
-            final NodeStatus status = log.status();
-            context.replies().arrayHeader(2);
-            context.replies().integer(status.level().now());
-            context.replies().integer(LevelMessages.supportedByConnected(status));
-            return Outcome.TAKEN;
-        }
-        if (!log.isLeader() || !log.knowsWhatIsCommitted()) {
-            return notReady(context);
+            return result.reply(replies -> {
+                replies.arrayHeader(2);
+                replies.integer(status.level().now());
+                replies.integer(LevelMessages.supportedByConnected(status));
+            });
         }
         final long level = request.argumentAsLong(1);
-        if (level < 1) {
-            return context.fail(Errors.notInRange("level", request, 1, 1, Level.NEWEST));
-        }
-        final NodeStatus status = log.status();
         if (level == status.level().now()) {
-            context.replies().integer(status.level().index());
-            return Outcome.TAKEN;
+            return result.integer(status.level().index()).atOnce();
         }
-        final String error = LevelMessages.refusal(status, level);
+        final String error = level < 1
+                ? Errors.notInRange("level", request, 1, 1, Level.NEWEST)
+                : LevelMessages.refusal(status, level);
         return error != null
-                ? context.fail(error)
-                : awaitCommit(log.raiseLevel((int) level), Reply.ENTRY_INDEX, "LEVEL " + level, context);
-    }
-
-    private static Outcome notReady(final CommandContext context) {
-        return context.log().isLeader() ? Outcome.AFTER_FIRST_COMMIT : context.redirect();
-    }
-
-    /** No earlier request is pending, so a slot is free. */
-    private static Outcome awaitCommit(
-            final long entry, final Reply reply, final String command, final CommandContext context) {
-        if (entry == ReplicatedLog.NOT_LEADER) {
-            return context.redirect();
-        }
-        if (entry == ReplicatedLog.NOT_NOW) {
-            return Outcome.AFTER_FIRST_COMMIT;
-        }
-        context.pending().add(reply, entry, context.log().term());
-        context.audit(command);
-        return Outcome.TAKEN;
+                ? result.error(error).atOnce()
+                : result.of(Reply.ENTRY_INDEX, 0, 0)
+                        .audited("LEVEL " + level)
+                        .changed(context.log().raiseLevel((int) level) > 0);
     }
 
     private enum Reply implements Completion {
@@ -86,21 +66,13 @@ public final class ControlCommands {
         ENTRY_INDEX;
 
         @Override
-        public boolean complete(final PendingReplies slot, final CommandContext context) {
-            final Replies replies = context.replies();
-            switch (slot.fate(context)) {
-                case COMMITTED ->
-                    replies.integer(this == FIRST_INDEX ? context.log().firstIndex() : slot.number());
-                case REPLACED -> replies.notLeader(context.log());
-                case TRIMMED, UNCERTAIN ->
-                    replies.error(
-                            "UNCERTAIN leadership was lost before this was committed: it may or may not take effect;"
-                                    + " it is safe to retry");
-                case OPEN -> {
-                    return false;
-                }
-            }
-            return true;
+        public void succeed(final PendingReplies slot, final CommandContext context) {
+            context.replies().integer(this == FIRST_INDEX ? context.log().firstIndex() : slot.number());
+        }
+
+        @Override
+        public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+            return Errors.UNCERTAIN_RETRY;
         }
     }
 }

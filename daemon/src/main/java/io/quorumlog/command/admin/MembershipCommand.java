@@ -1,18 +1,18 @@
 package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.command.Command;
-import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.text.Addresses;
 import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Result;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
-import io.quorumlog.status.LevelMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -42,57 +42,42 @@ public final class MembershipCommand implements ActiveCommand {
         giveUpNs = retryNs + context.node().transferTimeoutNs();
     }
 
-    public static Outcome add(final Request request, final CommandContext context) {
-        return start("ADD", request, 0, 1, context);
-    }
+    /** Starts any of the three commands. */
+    public static final class Start implements Handler {
+        private ChangeRequest change = new ChangeRequest(0, null);
 
-    public static Outcome remove(final Request request, final CommandContext context) {
-        return start("REMOVE", request, 1, 0, context);
-    }
+        @Override
+        public void parse(final ArgumentCursor arguments) {
+            final Command command = arguments.request().command();
+            final int removedId = command == Command.ADD ? 0 : id(arguments);
+            change = new ChangeRequest(
+                    removedId,
+                    command == Command.REMOVE
+                            ? null
+                            : new MembersEntry.Member(id(arguments), true, 0, address(arguments), address(arguments)));
+        }
 
-    public static Outcome replace(final Request request, final CommandContext context) {
-        return start("REPLACE", request, 1, 2, context);
-    }
+        private static int id(final ArgumentCursor arguments) {
+            return (int) arguments.number("id", 1, MembersEntry.MAX_ID);
+        }
 
-    /** {@code oldAt} and {@code newAt} are the positions of the IDs, or 0. The addresses follow the new ID. */
-    private static Outcome start(
-            final String name, final Request request, final int oldAt, final int newAt, final CommandContext context) {
-        for (int i = 1; i < request.argumentCount(); i++) {
-            if (i == oldAt || i == newAt) {
-                final long id = request.argumentAsLong(i);
-                if (id < 1 || id > MembersEntry.MAX_ID) {
-                    return context.fail(Errors.notInRange("id", request, i, 1, MembersEntry.MAX_ID));
-                }
-            } else if (request.argumentLength(i) > Addresses.MAX_LENGTH || !Addresses.isValid(text(request, i))) {
-                return context.fail("ERR '" + request.echo(i) + "' is not a valid address: use host:port, with a name,"
-                        + " an IPv4 address or an IPv6 address in [brackets]");
-            }
+        private static String address(final ArgumentCursor arguments) {
+            final Request request = arguments.request();
+            final int at = arguments.skip();
+            final String address = request.argumentLength(at) > Addresses.MAX_LENGTH
+                    ? ""
+                    : new String(request.argumentBytes(at), StandardCharsets.US_ASCII);
+            arguments.require(
+                    Addresses.isValid(address),
+                    "ERR '" + request.echo(at) + "' is not a valid address: use host:port, with a name,"
+                            + " an IPv4 address or an IPv6 address in [brackets]");
+            return address;
         }
-        final ReplicatedLog log = context.log();
-        if (!log.isLeader()) {
-            return context.redirect();
-        }
-        if (!log.knowsWhatIsCommitted()) {
-            return Outcome.AFTER_FIRST_COMMIT;
-        }
-        if (log.nextLevel() < Level.MEMBERSHIP) {
-            return context.fail(LevelMessages.tooLow(log.status(), name, Level.MEMBERSHIP));
-        }
-        final MembersEntry.Member added = newAt == 0
-                ? null
-                : new MembersEntry.Member(
-                        (int) request.argumentAsLong(newAt),
-                        true,
-                        0,
-                        text(request, newAt + 1),
-                        text(request, newAt + 2));
-        final int removedId = oldAt == 0 ? 0 : (int) request.argumentAsLong(oldAt);
-        return context.continueWith(
-                new MembershipCommand(context, request.command(), new ChangeRequest(removedId, added)));
-    }
 
-    private static String text(final Request request, final int argument) {
-        return new String(request.argumentBytes(argument), StandardCharsets.US_ASCII);
+        @Override
+        public Result apply(final Request request, final CommandContext context, final Result result) {
+            return result.outcome(context.continueWith(new MembershipCommand(context, request.command(), change)));
+        }
     }
 
     @Override
@@ -103,7 +88,7 @@ public final class MembershipCommand implements ActiveCommand {
         } else if (!log.isLeader()) {
             // After a transfer, wait until the new leader is known.
             if (log.leaderId() != 0 || log.nowNs() >= giveUpNs) {
-                context.replies().notLeader(log);
+                context.replies().error(context.node().notLeader());
                 isOver = true;
             }
         } else if (log.nowNs() >= retryNs) {
@@ -139,8 +124,7 @@ public final class MembershipCommand implements ActiveCommand {
         if (log.term() == term && log.commitIndex() >= index) {
             succeed(index);
         } else if (log.term() != term || !log.isLeader()) {
-            fail("UNCERTAIN leadership was lost before this was committed: it may or may not take effect;"
-                    + " it is safe to retry");
+            fail(Errors.UNCERTAIN_RETRY);
         }
     }
 

@@ -3,10 +3,11 @@ package io.quorumlog.command.admin;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Result;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
 public final class TransferCommand implements ActiveCommand {
@@ -21,25 +22,27 @@ public final class TransferCommand implements ActiveCommand {
         this.deadlineNs = context.log().nowNs() + context.node().transferTimeoutNs();
     }
 
-    public static Outcome transfer(final Request request, final CommandContext context) {
-        final ReplicatedLog log = context.log();
-        final long member = request.argumentAsLong(1);
-        if (member < 1 || member > MembersEntry.MAX_ID) {
-            return context.fail(Errors.notInRange("id", request, 1, 1, MembersEntry.MAX_ID));
+    /** Starts it. */
+    public static final class Start implements Handler {
+        private int member;
+
+        @Override
+        public void parse(final ArgumentCursor arguments) {
+            member = (int) arguments.number("id", 1, MembersEntry.MAX_ID);
         }
-        if (!log.isLeader()) {
-            context.replies().notLeader(log);
-            return Outcome.TAKEN;
+
+        @Override
+        public Result apply(final Request request, final CommandContext context, final Result result) {
+            if (context.log().leaderId() == member) {
+                return result.ok().atOnce();
+            }
+            final String refusal = context.log().transferTo(member);
+            if (refusal != null) {
+                return result.error("ERR " + refusal).atOnce();
+            }
+            context.audit("TRANSFER " + member);
+            return result.outcome(context.continueWith(new TransferCommand(context, member)));
         }
-        if (log.leaderId() == member) {
-            return context.ok();
-        }
-        final String refusal = log.transferTo((int) member);
-        if (refusal != null) {
-            return context.fail("ERR " + refusal);
-        }
-        context.audit("TRANSFER " + member);
-        return context.continueWith(new TransferCommand(context, (int) member));
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.quorumlog.command.compat;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -14,17 +16,16 @@ public final class ConnectionCommands {
 
     private ConnectionCommands() {}
 
-    public static Outcome ping(final Request request, final CommandContext context) {
-        beginEcho(context);
-        if (request.argumentCount() > 1) {
-            return echo(request, context);
+    /** PING and ECHO. */
+    public static Result ping(final Request request, final CommandContext context, final Result result) {
+        if (request.argumentCount() == 1 && !context.isResp2Subscriber()) {
+            return result.reply(Replies::pong);
         }
-        if (context.isResp2Subscriber()) {
-            context.replies().bulk("");
-        } else {
-            context.replies().pong();
-        }
-        return Outcome.TAKEN;
+        final byte[] text = request.argumentCount() > 1 ? request.argumentBytes(1) : new byte[0];
+        return result.reply(replies -> {
+            beginEcho(context);
+            replies.bulk(text);
+        });
     }
 
     /** Writes what precedes an echoed text. A RESP2 subscriber gets an array, whose first word tells it from a message. */
@@ -33,11 +34,6 @@ public final class ConnectionCommands {
             context.replies().arrayHeader(2);
             context.replies().bulk("pong");
         }
-    }
-
-    public static Outcome echo(final Request request, final CommandContext context) {
-        context.replies().bulk(request.buffer(), request.argumentOffset(1), request.argumentLength(1));
-        return Outcome.TAKEN;
     }
 
     public static Outcome auth(final Request request, final CommandContext context) {
@@ -66,10 +62,10 @@ public final class ConnectionCommands {
         return Outcome.TAKEN;
     }
 
-    public static Outcome select(final Request request, final CommandContext context) {
+    public static Result select(final Request request, final CommandContext context, final Result result) {
         return request.argumentAsLong(1) == 0
-                ? context.ok()
-                : context.fail("ERR index must be 0, the only database, not '" + request.echo(1) + "'");
+                ? result.ok()
+                : result.error("ERR index must be 0, the only database, not '" + request.echo(1) + "'");
     }
 
     /** redis-cli asks for command documentation, and does without it. */

@@ -9,7 +9,6 @@ import io.quorumlog.codec.server.ReplyWriter;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.stream.reply.IdText;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
 
@@ -232,7 +231,7 @@ final class EntryReader {
         if (isMessage) {
             replies.bulk(
                     view.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, MessageEntry.nameLength(view));
-            IdText.write(output, MessageEntry.ms(view), MessageEntry.sequence(view));
+            replies.id(MessageEntry.ms(view), MessageEntry.sequence(view));
         } else {
             replies.crLf();
         }

@@ -3,13 +3,16 @@ package io.quorumlog.command.log;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
 
 /**
  * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as
@@ -58,39 +61,38 @@ public final class ReadCommand implements ActiveCommand {
         this.reader = new EntryReader(log, output, replies, context.node().view());
     }
 
-    public static Outcome read(final Request request, final CommandContext context) {
-        boolean hasRoom = request.argumentCount() <= MAX_WORDS_WITHOUT_ALL;
-        for (int word = 2; !hasRoom && word < request.argumentCount(); word++) {
-            hasRoom = ReadOptions.isAll(request, word);
-        }
-        return hasRoom ? start(request, false, context) : context.fail(Errors.wrongNumberOfArguments(Command.READ));
-    }
-
-    public static Outcome tail(final Request request, final CommandContext context) {
-        for (int word = 2; word < request.argumentCount(); word++) {
-            if (!ReadOptions.isFresh(request, word) && !ReadOptions.isAll(request, word)) {
-                return context.fail(Errors.wrongNumberOfArguments(Command.TAIL));
+    /** Starts either command. */
+    public record Start(ReadOptions options) implements Handler {
+        @Override
+        public void parse(final ArgumentCursor arguments) {
+            final Request request = arguments.request();
+            boolean hasAll = false;
+            boolean hasOthers = false;
+            for (int word = 2; word < request.argumentCount(); word++) {
+                hasAll |= ReadOptions.isAll(request, word);
+                hasOthers |= !ReadOptions.isAll(request, word) && !ReadOptions.isFresh(request, word);
             }
+            final boolean isTooLong = request.command() == Command.TAIL
+                    ? hasOthers
+                    : !hasAll && request.argumentCount() > MAX_WORDS_WITHOUT_ALL;
+            arguments.fail(isTooLong ? Errors.wrongNumberOfArguments(request.command()) : options.parse(request));
         }
-        return start(request, true, context);
-    }
 
-    private static Outcome start(final Request request, final boolean isTail, final CommandContext context) {
-        final ReadOptions options = context.node().readOptions();
-        final String error = options.parse(request);
-        if (error != null) {
-            return context.fail(error);
+        @Override
+        public Route route(final Request request) {
+            return options.isFresh() ? Route.FRESH_READ : Route.LOCAL;
         }
-        if (options.isFresh() && !context.isFresh()) {
-            return context.awaitFresh();
+
+        @Override
+        public Result apply(final Request request, final CommandContext context, final Result result) {
+            final ReadCommand command = of(context);
+            if (request.command() == Command.TAIL) {
+                command.startTail(options);
+            } else {
+                command.startRead(options, context.arrivedNs());
+            }
+            return result.outcome(context.continueWith(command));
         }
-        final ReadCommand command = of(context);
-        if (isTail) {
-            command.startTail(options);
-        } else {
-            command.startRead(options, context.arrivedNs());
-        }
-        return context.continueWith(command);
     }
 
     private static ReadCommand of(final CommandContext context) {

@@ -1,16 +1,14 @@
 package io.quorumlog.command.reply;
 
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.stream.reply.IdText;
-import io.quorumlog.command.stream.reply.ReplyPlan;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the listed messages of a stream's snapshot, each as {@code [ID, fields]}. A deleted one has null as its fields. */
-public final class MessageList implements ReplyPlan.Step {
+public final class MessageList implements ReplyPlan.Part {
     private final byte[] snapshot;
     private final IdList ids;
     private int next;
@@ -23,32 +21,24 @@ public final class MessageList implements ReplyPlan.Step {
 
     /** Adds the array of these messages to a plan. */
     public static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids) {
-        plan.add(replies -> replies.arrayHeader(ids.size()));
+        plan.replies.arrayHeader(ids.size());
         return ids.size() == 0
                 ? plan
-                : plan.addStep(new MessageList(snapshot, ids), snapshot.length + ids.size() * IdList.BYTES_PER_ID);
-    }
-
-    /** Whether a stream has a live message with this ID. */
-    public static boolean exists(final StreamTree tree, final StreamId id) {
-        return tree.rankFrom(id) < tree.rankAfter(id);
-    }
-
-    @Override
-    public boolean readsLog() {
-        return true;
+                : plan.add(
+                        new MessageList(snapshot, ids),
+                        ReplyPlan.PART_BYTES + snapshot.length + ids.size() * IdList.BYTES_PER_ID);
     }
 
     @Override
     public boolean write(final CommandContext context) {
-        final Streams streams = context.log().streams();
+        final Streams streams = context.streams();
         if (open == null) {
             final StreamId id = ids.get(next++);
-            if (exists(streams.tree(snapshot), id)) {
+            if (streams.tree(snapshot).contains(id)) {
                 open = MessageRange.single(snapshot, id);
             } else {
                 context.replies().arrayHeader(2);
-                IdText.write(context.output(), id.ms(), id.sequence());
+                context.replies().id(id.ms(), id.sequence());
                 context.replies().nullArray();
             }
         }

@@ -4,15 +4,14 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
-import io.quorumlog.command.stream.reply.IdText;
-import io.quorumlog.command.stream.reply.ReplyPlan;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 
 /** Writes the messages between two IDs of a stream's snapshot, each as {@code [ID, fields]}. */
-public final class MessageRange implements ReplyPlan.Step {
+public final class MessageRange implements ReplyPlan.Part {
     public static final StreamId LOWEST = new StreamId();
     public static final StreamId HIGHEST = new StreamId().set(StreamId.MAX, StreamId.MAX);
 
@@ -58,18 +57,13 @@ public final class MessageRange implements ReplyPlan.Step {
         return range;
     }
 
-    @Override
-    public boolean readsLog() {
-        return true;
-    }
-
-    public int snapshotBytes() {
-        return snapshot.length;
+    public ReplyPlan addTo(final ReplyPlan plan) {
+        return plan.add(this, ReplyPlan.PART_BYTES + snapshot.length);
     }
 
     @Override
     public boolean write(final CommandContext context) {
-        final Streams streams = context.log().streams();
+        final Streams streams = context.streams();
         final StreamTree tree = streams.tree(snapshot);
         if (!isStarted) {
             start(tree, context.replies());
@@ -106,14 +100,14 @@ public final class MessageRange implements ReplyPlan.Step {
         openIndex = tree.find(nextRank);
         nextRank += isReversed ? -1 : 1;
         left--;
-        final LogRecord message = context.log().streams().reader().message(openIndex, true);
+        final LogRecord message = context.streams().reader().message(openIndex, true);
         Invariant.check(
                 tree.id().compare(MessageEntry.ms(message), MessageEntry.sequence(message)) == 0,
                 "a stream points to another message (index, ms)",
                 openIndex,
                 tree.id().ms());
         context.replies().arrayHeader(2);
-        IdText.write(context.output(), tree.id().ms(), tree.id().sequence());
+        context.replies().id(tree.id().ms(), tree.id().sequence());
         openOffset = MessageEntry.fieldsOffset(message);
         writeFields(message, true, context);
     }
@@ -127,7 +121,7 @@ public final class MessageRange implements ReplyPlan.Step {
             final int piece = Math.min(end - openOffset, room);
             final LogRecord source = isVerified || openOffset + piece < end
                     ? message
-                    : context.log().streams().reader().message(openIndex, true);
+                    : context.streams().reader().message(openIndex, true);
             context.replies().bytes(source.buffer(), openOffset, piece);
             openOffset += piece;
         }

@@ -3,7 +3,8 @@ package io.quorumlog.command.reply;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.command.stream.reply.ReplyPlan;
+import io.quorumlog.command.ReplyPlan;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a {@link ReplyPlan} until its owner knows that it is committed, and then writes it as the client accepts it. The
@@ -23,7 +24,7 @@ public class PlannedReply implements ActiveCommand {
     public final CommandContext context;
     public final ReplicatedLog log;
 
-    private ReplyPlan plan = new ReplyPlan();
+    private @Nullable ReplyPlan plan;
     private State state = State.WAITING;
     private long pinnedIndex = NEVER;
     private int heldBytes;
@@ -38,11 +39,8 @@ public class PlannedReply implements ActiveCommand {
     /** Takes a plan that was made from the current table, instead of any earlier one. */
     public final void setPlan(final ReplyPlan newPlan) {
         plan = newPlan;
-        pinnedIndex = plan.hasMessages() ? log.streams().neededFrom() : NEVER;
-    }
-
-    public final ReplyPlan plan() {
-        return plan;
+        newPlan.compact();
+        pinnedIndex = newPlan.readsLog() ? log.streams().neededFrom() : NEVER;
     }
 
     /** The plan will not be written. */
@@ -74,7 +72,7 @@ public class PlannedReply implements ActiveCommand {
     @Override
     public void resume() {
         pollNs = NEVER;
-        if (state != State.WRITING) {
+        if (state != State.WRITING || plan == null) {
             return;
         }
         if (areMessagesLost()) {
@@ -94,6 +92,7 @@ public class PlannedReply implements ActiveCommand {
 
     public void end(final State last) {
         state = last;
+        plan = null;
         hold(0);
     }
 

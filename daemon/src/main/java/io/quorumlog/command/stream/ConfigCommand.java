@@ -1,89 +1,78 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.command.writer.DeferredReply;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Result;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.Streams;
 import org.jspecify.annotations.Nullable;
 
 /** XCFGSET. An instance holds the arguments; 0 means that one is not given. */
-public final class ConfigCommand {
+public final class ConfigCommand implements Handler {
     private static final int MAX_SECONDS = 86_400;
     private static final int MAX_IDS = 10_000;
 
     private long seconds;
     private long maxIds;
 
-    private ConfigCommand() {}
+    private @Nullable String error;
 
-    public static Outcome xcfgset(final Request request, final CommandContext context) {
-        final Outcome refusal = StreamChecks.write(request, context);
-        if (refusal != null) {
-            return refusal;
-        }
-        final ConfigCommand command = new ConfigCommand();
-        // Redis looks for the stream before it checks the options.
-        final String error = StreamChecks.select(request, 1, context.log().streams())
-                ? command.parse(request)
-                : Arguments.NO_SUCH_KEY;
-        return error != null ? WriteReply.refuse(error, context) : command.run(context);
-    }
-
-    private @Nullable String parse(final Request request) {
-        String error = request.argumentCount() == 2 ? "ERR At least one parameter must be specified" : null;
-        for (int at = 2; error == null && at < request.argumentCount(); at += 2) {
-            if (Keyword.IDMP_DURATION.hasValueAt(request, at)) {
-                final long value = Arguments.integer(request, at + 1);
-                error = error("IDMP-DURATION", seconds, value, MAX_SECONDS, "seconds");
-                seconds = value;
-            } else if (Keyword.IDMP_MAXSIZE.hasValueAt(request, at)) {
-                final long value = Arguments.integer(request, at + 1);
-                error = error("IDMP-MAXSIZE", maxIds, value, MAX_IDS, "entries");
-                maxIds = value;
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        arguments.require(arguments.at(2).hasNext(), "ERR At least one parameter must be specified");
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.IDMP_DURATION, 1)) {
+                seconds = value(arguments, "IDMP-DURATION", seconds, MAX_SECONDS, "seconds");
+            } else if (arguments.accept(Keyword.IDMP_MAXSIZE, 1)) {
+                maxIds = value(arguments, "IDMP-MAXSIZE", maxIds, MAX_IDS, "entries");
             } else {
-                error = Arguments.SYNTAX_ERROR;
+                arguments.fail(Errors.SYNTAX);
             }
         }
-        return error;
+        error = arguments.deferError();
     }
 
-    private static @Nullable String error(
-            final String option, final long earlier, final long value, final int most, final String unit) {
-        if (earlier != 0) {
-            return "ERR " + option + " specified multiple times";
-        }
-        if (value == Arguments.NOT_AN_INTEGER) {
-            return Arguments.INVALID_INTEGER;
-        }
-        return value < 1 || value > most ? "ERR " + option + " must be between 1 and " + most + " " + unit : null;
+    private static long value(
+            final ArgumentCursor arguments,
+            final String option,
+            final long earlier,
+            final int most,
+            final String unit) {
+        arguments.require(earlier == 0, "ERR " + option + " specified multiple times");
+        final long value = arguments.integer();
+        arguments.require(value >= 1 && value <= most, "ERR " + option + " must be between 1 and " + most + " " + unit);
+        return value;
     }
 
-    private Outcome run(final CommandContext context) {
-        final Streams streams = context.log().streams();
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        // Redis looks for the stream before it checks the options.
+        final String refusal = Lookups.select(request, 1, streams) ? error : Errors.NO_SUCH_KEY;
+        if (refusal != null) {
+            return result.error(refusal);
+        }
         final IdmpRows rows = streams.idmp();
         final boolean hasRow = rows.readSettings();
         final int newSeconds = seconds == 0 ? rows.seconds() : (int) seconds;
         final int newMaxIds = maxIds == 0 ? rows.maxIds() : (int) maxIds;
         if (newSeconds == rows.seconds() && newMaxIds == rows.maxIds()) {
-            return DeferredReply.read(Replies::ok, context);
+            return result.ok();
         }
         if (!hasRow && !streams.hasRoom(true)) {
-            return WriteReply.refuse(noRoom(streams), context);
+            return result.error(noRoom(streams));
         }
-        if (!streams.writer().reserve(IdmpRows.EFFECT_BYTES)) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        rows.configure(newSeconds, newMaxIds);
-        streams.watches().onChange();
-        return WriteReply.OK.queue(streams.writer().endBatch(), 0, 0, context);
+        return result.ok().changed(streams.operations().configureIdempotentIds(newSeconds, newMaxIds));
     }
 
-    static String noRoom(final Streams streams) {
-        return "OOM table-bytes=" + streams.maxTableBytes() + " has no room for idempotent IDs; delete streams, lower"
-                + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members";
+    static CommandError noRoom(final Streams streams) {
+        return CommandError.limit(
+                "OOM table-bytes=" + streams.maxTableBytes() + " has no room for idempotent IDs; delete streams, lower"
+                        + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members");
     }
 }

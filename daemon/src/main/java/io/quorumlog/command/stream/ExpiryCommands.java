@@ -1,79 +1,65 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.stream.reply.WriteReply;
-import io.quorumlog.stream.StreamWriter;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Result;
 import io.quorumlog.stream.Streams;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** EXPIRE, PEXPIRE, PERSIST, TTL and PTTL. */
-public final class ExpiryCommands {
+public final class ExpiryCommands implements Handler {
     // The conditions of EXPIRE, as bits.
     private static final int NX = 1;
     private static final int XX = 2;
     private static final int GT = 4;
     private static final int LT = 8;
 
-    private ExpiryCommands() {}
+    private final long nowMs;
+    private int conditions;
+    private long delayMs;
 
-    public static Outcome expire(final Request request, final TimeUnit unit, final CommandContext context) {
-        int conditions = 0;
-        for (int at = 3; at < request.argumentCount(); at++) {
-            final int condition = condition(request, at);
-            if (condition == 0) {
-                return context.fail("ERR Unsupported option " + request.echo(at));
-            }
+    /** Handles EXPIRE or PEXPIRE. */
+    public ExpiryCommands(final long nowMs) {
+        this.nowMs = nowMs;
+    }
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        final Request request = arguments.request();
+        for (arguments.at(3); arguments.hasNext(); ) {
+            final int at = arguments.skip();
+            final int condition = (Keyword.NX.isAt(request, at) ? NX : 0)
+                    | (Keyword.XX.isAt(request, at) ? XX : 0)
+                    | (Keyword.GT.isAt(request, at) ? GT : 0)
+                    | (Keyword.LT.isAt(request, at) ? LT : 0);
+            arguments.fail(condition == 0 ? "ERR Unsupported option " + request.echo(at) : null);
             conditions |= condition;
         }
-        final Streams streams = context.log().streams();
-        final long amount = Arguments.integer(request, 2);
-        final long delayMs = unit.toMillis(amount); // It saturates.
-        final String error = error(request, conditions, amount, delayMs, streams.nowMs());
-        final Outcome refusal = error != null ? context.fail(error) : StreamChecks.write(request, context);
-        if (refusal != null) {
-            return refusal;
+        arguments.require(
+                (conditions & NX) == 0 || conditions == NX,
+                "ERR NX and XX, GT or LT options at the same time are not compatible");
+        arguments.require(
+                (conditions & (GT | LT)) != (GT | LT), "ERR GT and LT options at the same time are not compatible");
+        final TimeUnit unit = request.command() == Command.EXPIRE ? TimeUnit.SECONDS : TimeUnit.MILLISECONDS;
+        delayMs = unit.toMillis(arguments.at(2).integer()); // It saturates.
+        if (delayMs == Long.MIN_VALUE || delayMs > Long.MAX_VALUE - nowMs) {
+            arguments.fail("ERR invalid expire time in '" + request.command().lowerCaseName() + "' command");
         }
-        final long timeMs = streams.nowMs() + delayMs;
-        if (!StreamChecks.select(request, 1, streams)
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        final long timeMs = nowMs + delayMs;
+        if (!Lookups.select(request, 1, streams)
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
-            return WriteReply.unchanged(context);
+            return result.integer(0);
         }
-        final StreamWriter writer = streams.writer();
-        if (!writer.reserveChange()) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        if (delayMs <= 0) {
-            writer.delete();
-            return WriteReply.INTEGER.queue(writer.endBatch(), 1, 0, context);
-        }
-        writer.expireAt(timeMs);
-        return WriteReply.INTEGER.store(1, context);
-    }
-
-    private static int condition(final Request request, final int at) {
-        return (Keyword.NX.isAt(request, at) ? NX : 0)
-                | (Keyword.XX.isAt(request, at) ? XX : 0)
-                | (Keyword.GT.isAt(request, at) ? GT : 0)
-                | (Keyword.LT.isAt(request, at) ? LT : 0);
-    }
-
-    private static @Nullable String error(
-            final Request request, final int conditions, final long amount, final long delayMs, final long nowMs) {
-        if ((conditions & NX) != 0 && conditions != NX) {
-            return "ERR NX and XX, GT or LT options at the same time are not compatible";
-        }
-        if ((conditions & (GT | LT)) == (GT | LT)) {
-            return "ERR GT and LT options at the same time are not compatible";
-        }
-        if (amount == Arguments.NOT_AN_INTEGER) {
-            return Arguments.INVALID_INTEGER;
-        }
-        return delayMs == Long.MIN_VALUE || delayMs > Long.MAX_VALUE - nowMs
-                ? "ERR invalid expire time in '" + request.command().lowerCaseName() + "' command"
-                : null;
+        return result.integer(1).changed(streams.operations().expireAt(delayMs > 0 ? timeMs : Long.MIN_VALUE));
     }
 
     /** No expiry counts as an infinite time. */
@@ -82,34 +68,24 @@ public final class ExpiryCommands {
         return (conditions & ~met) == 0;
     }
 
-    public static Outcome persist(final Request request, final CommandContext context) {
-        final Outcome refusal = StreamChecks.write(request, context);
-        if (refusal != null) {
-            return refusal;
+    public static Result persist(final Request request, final CommandContext context, final Result result) {
+
+        final Streams streams = context.streams();
+        if (!Lookups.select(request, 1, streams) || streams.row().expiresAtMs() == 0) {
+            return result.integer(0);
         }
-        final Streams streams = context.log().streams();
-        if (!StreamChecks.select(request, 1, streams) || streams.row().expiresAtMs() == 0) {
-            return WriteReply.unchanged(context);
-        }
-        if (!streams.writer().reserveChange()) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        streams.writer().expireAt(0);
-        return WriteReply.INTEGER.store(1, context);
+        return result.integer(1).changed(streams.operations().expireAt(0));
     }
 
-    public static Outcome ttl(final Request request, final TimeUnit unit, final CommandContext context) {
-        final Outcome refusal = StreamChecks.read(request, context);
-        if (refusal != null) {
-            return refusal;
-        }
-        final Streams streams = context.log().streams();
-        final boolean exists = StreamChecks.select(request, 1, streams);
+    public static Result ttl(final Request request, final CommandContext context, final Result result) {
+
+        final Streams streams = context.streams();
+        final boolean exists = Lookups.select(request, 1, streams);
         if (streams.row().expiresAtMs() == 0) {
-            return StreamRead.integer(exists ? -1 : -2, context);
+            return result.integer(exists ? -1 : -2);
         }
         final long leftMs = Math.max(0, streams.row().expiresAtMs() - streams.nowMs());
-        final long unitMs = unit.toMillis(1);
-        return StreamRead.integer((leftMs + unitMs / 2) / unitMs, context);
+        final long unitMs = request.command() == Command.TTL ? 1000 : 1;
+        return result.integer((leftMs + unitMs / 2) / unitMs);
     }
 }

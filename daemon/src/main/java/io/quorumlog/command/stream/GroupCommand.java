@@ -1,19 +1,27 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.stream.reply.WriteReply;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
+import io.quorumlog.command.Subcommands;
+import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupRow;
-import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.StreamId;
-import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** XGROUP. An instance holds one request's arguments. The checks are in the order of Redis, so the same error wins. */
-public final class GroupCommand {
+public final class GroupCommand implements Handler {
     private static final String HELP = """
             XGROUP CREATE key group id|$ [MKSTREAM] [ENTRIESREAD n]
                 Creates a group that gets the messages after an ID. MKSTREAM also creates the stream.
@@ -31,9 +39,6 @@ public final class GroupCommand {
             "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
                     + " may want to use the MKSTREAM option to create an empty stream automatically.";
 
-    private static final List<Keyword> SUBCOMMANDS =
-            List.of(Keyword.CREATE, Keyword.SETID, Keyword.DESTROY, Keyword.CREATECONSUMER, Keyword.DELCONSUMER);
-
     // Positions of arguments.
     private static final int KEY = 2;
     private static final int GROUP = 3;
@@ -41,192 +46,117 @@ public final class GroupCommand {
     private static final int CONSUMER = 4;
     private static final int OPTIONS = 5;
 
-    private final Request request;
-    private final CommandContext context;
-    private final Streams streams;
-    private final Groups groups;
-    private final GroupWriter writer;
     private final StreamId id = new StreamId();
+    private String subcommand = "";
     private boolean makesStream;
+    private boolean isAtEnd;
     private long entriesRead = GroupRow.UNKNOWN_ENTRIES_READ;
+    private @Nullable String idError;
 
-    private GroupCommand(final Request request, final CommandContext context) {
-        this.request = request;
-        this.context = context;
-        streams = context.log().streams();
-        groups = streams.groups();
-        writer = groups.writer();
-    }
-
-    public static Outcome xgroup(final Request request, final CommandContext context) {
-        for (final Keyword subcommand : SUBCOMMANDS) {
-            if (subcommand.isAt(request, 1)) {
-                return new GroupCommand(request, context).run(subcommand);
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        subcommand = Subcommands.name(arguments.request());
+        final boolean isCreate = subcommand.equals("CREATE");
+        for (arguments.at(OPTIONS); arguments.hasNext(); ) {
+            if (isCreate && arguments.accept(Keyword.MKSTREAM)) {
+                makesStream = true;
+            } else if (arguments.accept(Keyword.ENTRIESREAD, 1)) {
+                entriesRead = arguments.atLeast(
+                        GroupRow.UNKNOWN_ENTRIES_READ, "ERR value for ENTRIESREAD must be positive or -1");
+            } else {
+                arguments.fail(Subcommands.wrongOptions(arguments.request()));
             }
         }
-        return Keyword.HELP.isAt(request, 1)
-                ? Subcommands.help(HELP, request, context)
-                : context.fail(Subcommands.unknown(request));
-    }
-
-    /** The error for an unknown subcommand or a wrong number of arguments; otherwise null. */
-    static @Nullable String syntaxError(final Request request) {
-        for (final Keyword subcommand : SUBCOMMANDS) {
-            if (subcommand.isAt(request, 1)) {
-                return takes(subcommand, request.argumentCount()) ? null : Subcommands.wrongCount(request);
-            }
+        if (isCreate) {
+            arguments.checkName("stream", KEY, MessageEntry.MAX_NAME_LENGTH);
+            arguments.checkName("group", GROUP, Groups.MAX_NAME_LENGTH);
+        } else if (subcommand.equals("CREATECONSUMER")) {
+            arguments.checkName("consumer", CONSUMER, Groups.MAX_NAME_LENGTH);
         }
-        return Subcommands.unknown(request);
-    }
-
-    private static boolean takes(final Keyword subcommand, final int words) {
-        final boolean hasOptions = subcommand == Keyword.CREATE || subcommand == Keyword.SETID;
-        return hasOptions ? words >= OPTIONS : words == (subcommand == Keyword.DESTROY ? GROUP : CONSUMER) + 1;
-    }
-
-    private Outcome run(final Keyword subcommand) {
-        final String error = parse(subcommand);
-        final Parts parts = Parts.of(context);
-        final Outcome refusal = error != null ? context.fail(error) : parts.begin(request, context);
-        if (refusal != null) {
-            return refusal;
+        if (arguments.error() == null && (isCreate || subcommand.equals("SETID"))) {
+            parseId(arguments.at(ID), isCreate);
         }
-        final boolean hasStream = StreamChecks.select(request, KEY, streams);
-        final boolean hasGroup = hasStream && GroupChecks.selectGroup(request, GROUP, streams);
-        if (!hasGroup && parts.hasChanged()) {
-            return parts.endOfGroup(false, 0, true, context);
+    }
+
+    private void parseId(final ArgumentCursor arguments, final boolean isCreate) {
+        final Request request = arguments.request();
+        arguments.require(request.argumentCount() <= OPTIONS + (isCreate ? 3 : 2), Subcommands.wrongOptions(request));
+        isAtEnd = arguments.accept('$');
+        if (!isAtEnd) {
+            // Unlike CREATE, SETID also takes - and +.
+            id.set(!isCreate && request.argumentLength(ID) == 1 ? arguments.bound(true) : arguments.id());
+        }
+        idError = arguments.deferError();
+    }
+
+    @Override
+    public Route route(final Request request) {
+        return subcommand.equals("HELP") ? Route.LOCAL : Route.of(Command.XGROUP);
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        if (subcommand.equals("HELP")) {
+            return Subcommands.help(HELP, result);
+        }
+        final Streams streams = context.streams();
+        final boolean hasStream = Lookups.select(request, KEY, streams);
+        final boolean hasGroup = hasStream && Lookups.selectGroup(request, GROUP, streams);
+        if (!hasGroup && context.request().changedParts() > 0) {
+            return context.request().endPart(0, true, result);
         }
         if (!hasStream && !makesStream) {
-            return WriteReply.refuse(NO_STREAM, context);
+            return result.error(NO_STREAM);
         }
-        if (subcommand == Keyword.CREATE) {
-            return create(hasStream, hasGroup);
+        if (!hasGroup && !subcommand.equals("CREATE")) {
+            return subcommand.equals("DESTROY") ? result.integer(0) : result.error(Lookups.noGroup(request));
         }
-        if (!hasGroup) {
-            return subcommand == Keyword.DESTROY
-                    ? WriteReply.unchanged(context)
-                    : WriteReply.refuse(GroupChecks.noGroup(request), context);
+        if (idError != null) {
+            return result.error(idError);
         }
+        id.set(isAtEnd ? streams.row().lastId() : id);
         return switch (subcommand) {
-            case SETID -> setId();
-            case DESTROY -> destroy();
-            case CREATECONSUMER -> createConsumer();
-            default -> deleteConsumer(parts);
+            case "CREATE" ->
+                hasGroup
+                        ? result.error("BUSYGROUP Consumer Group name already exists")
+                        : create(request, hasStream, streams, result);
+            case "SETID" -> result.ok().changed(streams.operations().moveGroup(id, entriesRead));
+            case "DESTROY" -> {
+                context.node().blockedReaders().onChange(request.argumentBytes(KEY));
+                yield result.integer(1).changed(streams.operations().destroyGroup());
+            }
+            case "CREATECONSUMER" -> createConsumer(request, streams, result);
+            default -> deleteConsumer(request, context, result);
         };
     }
 
-    private @Nullable String parse(final Keyword subcommand) {
-        final int words = request.argumentCount();
-        if (!takes(subcommand, words)) {
-            return Subcommands.wrongCount(request);
-        }
-        for (int at = OPTIONS; at < words; at++) {
-            if (subcommand == Keyword.CREATE && Keyword.MKSTREAM.isAt(request, at)) {
-                makesStream = true;
-            } else if (Keyword.ENTRIESREAD.hasValueAt(request, at)) {
-                entriesRead = Arguments.integer(request, ++at);
-                if (entriesRead < GroupRow.UNKNOWN_ENTRIES_READ) {
-                    return entriesRead == Arguments.NOT_AN_INTEGER
-                            ? Arguments.INVALID_INTEGER
-                            : "ERR value for ENTRIESREAD must be positive or -1";
-                }
-            } else {
-                return Subcommands.wrongOptions(request);
-            }
-        }
-        if (subcommand == Keyword.CREATE) {
-            final String error = Arguments.nameError(request, KEY);
-            return error != null ? error : GroupChecks.nameError("group", request, GROUP);
-        }
-        return subcommand == Keyword.CREATECONSUMER ? GroupChecks.nameError("consumer", request, CONSUMER) : null;
+    private Result create(final Request request, final boolean hasStream, final Streams streams, final Result result) {
+        final CommandError error = Lookups.tableError(streams, true);
+        final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(GROUP));
+        return error != null
+                ? result.error(error)
+                : result.ok().changed(streams.operations().createGroup(name, !hasStream, id, entriesRead));
     }
 
-    /** Sets {@link #id}, or returns the error. */
-    private @Nullable String parseId(final int mostOptionWords) {
-        if (request.argumentCount() > OPTIONS + mostOptionWords) {
-            return Subcommands.wrongOptions(request);
+    private static Result createConsumer(final Request request, final Streams streams, final Result result) {
+        if (Lookups.selectConsumer(request, CONSUMER, streams)) {
+            return result.integer(0);
         }
-        if (Arguments.is(request, ID, '$')) {
-            id.set(streams.row().lastId());
-            return null;
-        }
-        return Arguments.id(request, ID, id) ? null : Arguments.INVALID_ID;
+        final CommandError error = Lookups.tableError(streams, true);
+        return error != null
+                ? result.error(error)
+                : result.integer(1).changed(streams.operations().deliver(0, false) != StreamOperations.NOT_ACCEPTED);
     }
 
-    private Outcome create(final boolean hasStream, final boolean hasGroup) {
-        String error = parseId(3);
-        if (error == null) {
-            error = hasGroup ? "BUSYGROUP Consumer Group name already exists" : GroupChecks.tableError(streams, true);
+    private static Result deleteConsumer(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        if (!Lookups.selectConsumer(request, CONSUMER, streams)) {
+            return context.request().endPart(0, true, result);
         }
-        if (error != null) {
-            return WriteReply.refuse(error, context);
-        }
-        if (!writer.reserve(GroupWriter.createBytes())) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        if (!hasStream) {
-            writer.createStream();
-            streams.writer().store();
-        }
-        writer.create(request.buffer(), request.argumentOffset(GROUP), request.argumentLength(GROUP));
-        writer.moveTo(id, entriesRead);
-        return store(WriteReply.OK);
-    }
-
-    private Outcome setId() {
-        String error = parseId(2);
-        // Unlike CREATE, it also takes - and +.
-        if (Arguments.INVALID_ID.equals(error) && request.argumentLength(ID) == 1) {
-            error = RangeCommands.bound(request, ID, true, id);
-        }
-        if (error != null) {
-            return WriteReply.refuse(error, context);
-        }
-        if (!writer.reserve(GroupWriter.changeBytes(0))) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        writer.moveTo(id, entriesRead);
-        return store(WriteReply.OK);
-    }
-
-    private Outcome destroy() {
-        if (!writer.reserve(GroupWriter.changeBytes(0))) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        writer.destroy();
-        context.node().blockedReaders().onChange(request.argumentBytes(KEY));
-        return WriteReply.INTEGER.queue(streams.writer().endBatch(), 1, 0, context);
-    }
-
-    private Outcome createConsumer() {
-        if (GroupChecks.selectConsumer(request, CONSUMER, streams)) {
-            return WriteReply.unchanged(context);
-        }
-        final String error = GroupChecks.tableError(streams, true);
-        if (error != null) {
-            return WriteReply.refuse(error, context);
-        }
-        if (!writer.reserve(GroupWriter.changeBytes(0))) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        writer.activateConsumer(groups.nowMs());
-        return store(WriteReply.INTEGER);
-    }
-
-    private Outcome deleteConsumer(final Parts parts) {
-        if (!GroupChecks.selectConsumer(request, CONSUMER, streams)) {
-            return parts.endOfGroup(false, 0, true, context);
-        }
-        final long before = groups.consumer().pending();
-        if (!writer.reserve(GroupWriter.deleteConsumerBytes(before))) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        final boolean isDeleted = writer.deleteConsumer();
-        return parts.endOfGroup(true, before - groups.consumer().pending(), isDeleted, context);
-    }
-
-    private Outcome store(final WriteReply reply) {
-        writer.store();
-        return reply.queue(streams.writer().endBatch(), 1, 0, context);
+        final ConsumerRow consumer = streams.groups().consumer();
+        final long before = consumer.pending();
+        return streams.operations().deleteConsumer()
+                ? context.request().endPart(before - consumer.pending(), consumer.pending() == 0, result.changes(1))
+                : result.changed(false);
     }
 }

@@ -1,64 +1,70 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.reply.MessageRange;
-import io.quorumlog.command.stream.reply.EncodedReply;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** What XINFO says about the selected stream's groups. */
 final class GroupInfo {
+    /** The heap of a lag in a plan. */
+    private static final int LAG_BYTES = 40;
+
     private record Delivery(StreamId id, long timeMs, long count) {}
 
     private final Streams streams;
     private final Groups groups;
     private final GroupRow group;
     private final ConsumerRow consumer;
-    private final EncodedReply out;
+    private final ReplyPlan out;
     private final Replies replies;
 
-    GroupInfo(final CommandContext context) {
-        streams = context.log().streams();
+    private byte @Nullable [] snapshot;
+
+    GroupInfo(final Streams streams, final ReplyPlan out) {
+        this.streams = streams;
         groups = streams.groups();
         group = groups.row();
         consumer = groups.consumer();
-        out = new EncodedReply(context);
+        this.out = out;
         replies = out.replies;
     }
 
-    EncodedReply groups() {
+    ReplyPlan groups() {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
             begin(6, group.name());
-            out.field("consumers", group.consumers());
-            out.field("pending", group.pending());
+            replies.field("consumers", group.consumers());
+            replies.field("pending", group.pending());
             position();
         }
         return out;
     }
 
     /** Of the selected group. */
-    EncodedReply consumers() {
+    ReplyPlan consumers() {
         replies.arrayHeader((int) group.consumers());
         for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
             begin(3, consumer.name());
-            out.field("pending", consumer.pending());
-            out.field("idle", groups.idleMs(consumer.seenMs()));
+            replies.field("pending", consumer.pending());
+            replies.field("idle", groups.idleMs(consumer.seenMs()));
         }
         return out;
     }
 
     /** @param most pending messages per group and per consumer */
-    EncodedReply full(final long most) {
+    ReplyPlan full(final long most) {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
             begin(7, group.name());
@@ -77,7 +83,7 @@ final class GroupInfo {
 
     private void position() {
         replies.bulk("last-delivered-id");
-        out.id(group.lastId());
+        replies.id(group.lastId());
         replies.bulk("entries-read");
         if (group.entriesRead() == GroupRow.UNKNOWN_ENTRIES_READ) {
             replies.nullBulk();
@@ -86,15 +92,28 @@ final class GroupInfo {
         }
         replies.bulk("lag");
         if (streams.tree().hasAfter(group.lastId())) {
-            out.lag(group.lastId());
+            final boolean isFirst = snapshot == null;
+            snapshot = snapshot == null ? streams.tree().snapshot() : snapshot;
+            out.add(
+                    lag(snapshot, group.lastId().ms(), group.lastId().sequence()),
+                    LAG_BYTES + (isFirst ? snapshot.length : 0));
         } else {
             replies.integer(0);
         }
     }
 
+    /** The number of messages after an ID. That may take disk reads, so it is found while the reply is sent. */
+    private static ReplyPlan.Part lag(final byte[] snapshot, final long ms, final long sequence) {
+        return context -> {
+            final StreamTree tree = context.streams().tree(snapshot);
+            context.replies().integer(tree.end() - tree.rankAfter(new StreamId().set(ms, sequence)));
+            return true;
+        };
+    }
+
     private int beginPending(final long count, final long most) {
         final int listed = (int) Math.min(count, most);
-        out.field("pel-count", count);
+        replies.field("pel-count", count);
         replies.bulk("pending");
         replies.arrayHeader(listed);
         return listed;
@@ -106,7 +125,7 @@ final class GroupInfo {
         pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int left = beginPending(group.pending(), most); left > 0 && out.mayContinue(); left--, pending.next()) {
             replies.arrayHeader(4);
-            out.id(pending.id());
+            replies.id(pending.id());
             names.write(pending.consumer(), replies);
             replies.integer(pending.deliveredMs());
             replies.integer(pending.deliveries());
@@ -119,11 +138,11 @@ final class GroupInfo {
         replies.arrayHeader((int) group.consumers());
         for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
             begin(4, consumer.name());
-            out.field("seen-time", consumer.seenMs());
+            replies.field("seen-time", consumer.seenMs());
             beginPending(consumer.pending(), most);
             for (final Delivery delivery : deliveries.getOrDefault(consumer.number(), List.of())) {
                 replies.arrayHeader(3);
-                out.id(delivery.id());
+                replies.id(delivery.id());
                 replies.integer(delivery.timeMs());
                 replies.integer(delivery.count());
             }

@@ -3,6 +3,8 @@ package io.quorumlog.command.stream;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.IdmpRows;
 import java.security.DigestException;
@@ -10,7 +12,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The options {@code IDMP producer id} and {@code IDMPAUTO producer} of XADD. Producers and IDs may be of any length, so
@@ -32,23 +33,21 @@ final class IdmpOptions {
         }
     }
 
-    /** How many arguments the option at a position has, or 0 if it is none of these. */
-    static int length(final Request request, final int at) {
-        if (Keyword.IDMPAUTO.hasValueAt(request, at)) {
-            return 2;
+    /** Passes the next option if it is one of these. */
+    static boolean accept(final ArgumentCursor arguments, final boolean isRepeated) {
+        final boolean isAuto = arguments.accept(Keyword.IDMPAUTO, 1);
+        if (!isAuto && !arguments.accept(Keyword.IDMP, 2)) {
+            return false;
         }
-        return at + 2 < request.argumentCount() && Keyword.IDMP.isAt(request, at) ? 3 : 0;
-    }
-
-    /** What is wrong with the option at a position; null if nothing is. */
-    static @Nullable String error(final Request request, final int at) {
-        final boolean isAuto = Keyword.IDMPAUTO.isAt(request, at);
-        if (request.argumentLength(at + 1) == 0) {
-            return "ERR syntax error, " + (isAuto ? "IDMPAUTO" : "IDMP") + " requires a non-empty producer ID";
+        final Request request = arguments.request();
+        arguments.require(!isRepeated, "ERR syntax error, IDMP/IDMPAUTO specified multiple times");
+        if (request.argumentLength(arguments.skip()) == 0) {
+            arguments.fail("ERR syntax error, " + (isAuto ? "IDMPAUTO" : "IDMP") + " requires a non-empty producer ID");
         }
-        return !isAuto && request.argumentLength(at + 2) == 0
-                ? "ERR syntax error, IDMP requires a non-empty idempotent ID"
-                : null;
+        arguments.require(
+                isAuto || request.argumentLength(arguments.skip()) > 0,
+                "ERR syntax error, IDMP requires a non-empty idempotent ID");
+        return true;
     }
 
     /** Computes the token for {@link IdmpRows} from the option at a position. It is valid until the next call. */

@@ -1,20 +1,22 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.MessageRange;
-import io.quorumlog.command.stream.reply.EncodedReply;
-import io.quorumlog.command.stream.reply.ReplyPlan;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
-import org.jspecify.annotations.Nullable;
 
 /** XPENDING. An instance holds one request's arguments. */
-public final class PendingCommand {
+public final class PendingCommand implements Handler {
     private static final int SUMMARY_WORDS = 3;
 
     private final StreamId from = new StreamId();
@@ -25,57 +27,45 @@ public final class PendingCommand {
     /** The position of the consumer's name, if the request is that long. */
     private int consumer;
 
-    private PendingCommand() {}
-
-    public static Outcome xpending(final Request request, final CommandContext context) {
-        final PendingCommand command = new PendingCommand();
-        final boolean isSummary = request.argumentCount() == SUMMARY_WORDS;
-        final String error = isSummary ? null : command.parse(request);
-        final Outcome refusal = error != null ? context.fail(error) : StreamChecks.read(request, context);
-        if (refusal != null) {
-            return refusal;
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        final int options = arguments.at(SUMMARY_WORDS).remaining();
+        arguments.require(options == 0 || (options >= 3 && options <= 6), Errors.SYNTAX);
+        if (arguments.accept(Keyword.IDLE)) {
+            minIdleMs = arguments.integer();
+            arguments.require(arguments.remaining() >= 3, Errors.SYNTAX);
         }
-        if (!GroupChecks.select(request, 1, context.log().streams())) {
-            return StreamRead.send(ReplyPlan.error(GroupChecks.noStreamOrGroup(request)), context);
+        if (arguments.hasNext()) {
+            final int start = arguments.position();
+            count = arguments.at(start + 2).integer();
+            consumer = arguments.position();
+            from.set(arguments.at(start).bound(true));
+            to.set(arguments.bound(false));
         }
-        return StreamRead.send(isSummary ? summary(context) : command.list(request, context), context);
     }
 
-    private @Nullable String parse(final Request request) {
-        final int words = request.argumentCount();
-        if (words < SUMMARY_WORDS + 3 || words > SUMMARY_WORDS + 6) {
-            return Arguments.SYNTAX_ERROR;
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        if (!Lookups.selectWithGroup(request, 1, context.streams())) {
+            return result.error(Lookups.noStreamOrGroup(request));
         }
-        int at = SUMMARY_WORDS;
-        if (Keyword.IDLE.isAt(request, at)) {
-            minIdleMs = Arguments.integer(request, at + 1);
-            at += 2;
-            if (minIdleMs == Arguments.NOT_AN_INTEGER || words < at + 3) {
-                return minIdleMs == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : Arguments.SYNTAX_ERROR;
-            }
-        }
-        consumer = at + 3;
-        count = Arguments.integer(request, at + 2);
-        final String error = count == Arguments.NOT_AN_INTEGER
-                ? Arguments.INVALID_INTEGER
-                : RangeCommands.bound(request, at, true, from);
-        return error != null ? error : RangeCommands.bound(request, at + 1, false, to);
+        return (request.argumentCount() == SUMMARY_WORDS ? summary(context) : list(request, context)).asListing(result);
     }
 
     private static ReplyPlan summary(final CommandContext context) {
-        final Groups groups = context.log().streams().groups();
-        final EncodedReply head = new EncodedReply(context);
+        final Groups groups = context.streams().groups();
+        final ReplyPlan head = new ReplyPlan(context);
         head.replies.arrayHeader(4);
         head.replies.integer(groups.row().pending());
         if (!groups.pending().seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)) {
             head.replies.nullBulk();
             head.replies.nullBulk();
             head.replies.nullArray();
-            return head.addTo(new ReplyPlan());
+            return head;
         }
-        head.id(groups.pending().id());
-        head.id(groups.pending().highest());
-        final EncodedReply list = new EncodedReply(context);
+        head.replies.id(groups.pending().id());
+        head.replies.id(groups.pending().highest());
+        final ReplyPlan list = new ReplyPlan(context);
         final ConsumerRow row = groups.consumer();
         int listed = 0;
         for (boolean has = row.first(); has && list.mayContinue(); has = row.next()) {
@@ -87,17 +77,17 @@ public final class PendingCommand {
             }
         }
         head.replies.arrayHeader(listed);
-        return list.addTo(head.addTo(new ReplyPlan()));
+        return head.addAll(list);
     }
 
     private ReplyPlan list(final Request request, final CommandContext context) {
-        final Streams streams = context.log().streams();
+        final Streams streams = context.streams();
         final Groups groups = streams.groups();
         final PendingCursor pending = groups.pending();
         final boolean isOfAll = consumer >= request.argumentCount();
-        final EncodedReply list = new EncodedReply(context);
+        final ReplyPlan list = new ReplyPlan(context);
         final ConsumerNames names = new ConsumerNames(groups);
-        boolean has = (isOfAll || GroupChecks.selectConsumer(request, consumer, streams))
+        boolean has = (isOfAll || Lookups.selectConsumer(request, consumer, streams))
                 && pending.seek(
                         from,
                         isOfAll ? PendingCursor.ANY_CONSUMER : groups.consumer().number(),
@@ -105,13 +95,14 @@ public final class PendingCommand {
         int listed = 0;
         for (; has && listed < count && pending.id().compare(to) <= 0 && list.mayContinue(); listed++) {
             list.replies.arrayHeader(4);
-            list.id(pending.id());
+            list.replies.id(pending.id());
             names.write(pending.consumer(), list.replies);
             list.replies.integer(groups.idleMs(pending.deliveredMs()));
             list.replies.integer(pending.deliveries());
             has = listed + 1 < count && pending.next();
         }
-        final int length = listed;
-        return list.addTo(new ReplyPlan().add(replies -> replies.arrayHeader(length)));
+        final ReplyPlan head = new ReplyPlan(context);
+        head.replies.arrayHeader(listed);
+        return head.addAll(list);
     }
 }

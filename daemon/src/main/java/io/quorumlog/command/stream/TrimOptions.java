@@ -1,6 +1,7 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -13,51 +14,33 @@ final class TrimOptions {
     private long maxLength;
     private boolean isApproximate;
     private long limit;
-    private @Nullable String error;
 
     void reset() {
         strategy = null;
         isApproximate = false;
         limit = -1;
-        error = null;
     }
 
-    /** Parses the option at a position. Returns how many arguments it has, or 0 if it is none of these. */
-    int parse(final Request request, final int at) {
-        if (Keyword.LIMIT.hasValueAt(request, at)) {
-            limit = notNegative(request, at + 1, "ERR The LIMIT argument must be >= 0.");
-            return 2;
+    /** Parses the next option if it is one of these. */
+    boolean accept(final ArgumentCursor arguments) {
+        if (arguments.accept(Keyword.LIMIT, 1)) {
+            limit = arguments.atLeast(0, "ERR The LIMIT argument must be >= 0.");
+            return true;
         }
-        final boolean isMaxLength = Keyword.MAXLEN.hasValueAt(request, at);
-        if (!isMaxLength && !Keyword.MINID.hasValueAt(request, at)) {
-            return 0;
+        final boolean isMaxLength = arguments.accept(Keyword.MAXLEN, 1);
+        if (!isMaxLength && !arguments.accept(Keyword.MINID, 1)) {
+            return false;
         }
-        final boolean hasRoom = at + 2 < request.argumentCount();
-        isApproximate = hasRoom && Arguments.is(request, at + 1, '~');
-        final int value = isApproximate || (hasRoom && Arguments.is(request, at + 1, '=')) ? at + 2 : at + 1;
-        if (strategy != null) {
-            error = "ERR syntax error, MAXLEN and MINID options at the same time are not compatible";
-        } else if (isMaxLength) {
-            maxLength = notNegative(request, value, "ERR The MAXLEN argument must be >= 0.");
-        } else if (!Arguments.id(request, value, minId)) {
-            error = Arguments.INVALID_ID;
+        isApproximate = arguments.remaining() > 1 && !arguments.accept('=') && arguments.accept('~');
+        arguments.require(
+                strategy == null, "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
+        if (isMaxLength) {
+            maxLength = arguments.atLeast(0, "ERR The MAXLEN argument must be >= 0.");
+        } else {
+            minId.set(arguments.id());
         }
         strategy = isMaxLength ? Keyword.MAXLEN : Keyword.MINID;
-        return value + 1 - at;
-    }
-
-    private long notNegative(final Request request, final int argument, final String ifNegative) {
-        final long value = Arguments.integer(request, argument);
-        if (value < 0) {
-            error = value == Arguments.NOT_AN_INTEGER ? Arguments.INVALID_INTEGER : ifNegative;
-        }
-        return value;
-    }
-
-    /** What was wrong with the last option; null if nothing was. */
-    @Nullable
-    String error() {
-        return error;
+        return true;
     }
 
     /** What is wrong with the combination of all options; null if nothing is. */

@@ -6,17 +6,21 @@ import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RespLimits;
+import io.quorumlog.command.Admission;
+import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Completion;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
-import io.quorumlog.command.stream.TransactionConditions;
+import io.quorumlog.command.Value;
+import io.quorumlog.command.reply.ReplyStage;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.status.LevelMessages;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCommands {
     public static final String LONG_TEXT =
             "ERR in a transaction, the text may have at most " + RespLimits.LONG_TEXT_BYTES + " bytes";
-
-    private static final long MEMORY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
-    /** Runs a command as it runs outside of a transaction. */
-    public interface Handlers {
-        Outcome run(Command command, Request request, CommandContext context);
-    }
 
     private TransactionCommands() {}
 
@@ -60,7 +57,7 @@ public final class TransactionCommands {
         // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
         final boolean isSupported = log.nextLevel() >= Level.WRITERS || log.lastIndex() == 0;
         final Outcome outcome = isSupported
-                ? Status.OK.send(context)
+                ? send(Value.OK, context)
                 : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
                         + " DISCARD. " + LevelMessages.needed(log.status(), "MULTI", Level.WRITERS));
         if (outcome == Outcome.TAKEN) {
@@ -73,7 +70,7 @@ public final class TransactionCommands {
     public static Outcome queue(final Command command, final Request request, final CommandContext context) {
         final boolean isAppend = command.payloadArgument() > 0;
         final String error =
-                isAppend ? BatchAppends.syntax(command, request) : TransactionConditions.syntax(command, request);
+                isAppend ? BatchAppends.syntax(command, context.node().arguments(request, 1)) : null;
         if (error != null) {
             return context.fail(error);
         }
@@ -83,18 +80,19 @@ public final class TransactionCommands {
         final boolean isQueued = isAppend
                 ? BatchAppends.queue(command, request, context)
                 : context.transaction().addCommand(request, context.log().nowNs());
-        return isQueued ? Status.QUEUED.send(context) : context.retryIn(MEMORY_POLL_NS);
+        return isQueued ? send(Value.QUEUED, context) : Outcome.POLL;
     }
 
-    public static Outcome exec(final Request request, final CommandContext context, final Handlers handlers) {
+    public static Outcome exec(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         if (!context.isInTransaction()) {
             return context.fail("ERR EXEC without MULTI");
         }
-        return endIfTaken(
-                context.pending().isFull() ? Outcome.AFTER_FREE_SLOT : run(request, context, handlers), context);
+        return endIfTaken(context.pending().isFull() ? Outcome.AFTER_FREE_SLOT : run(context, handlers), context);
     }
 
-    private static Outcome run(final Request exec, final CommandContext context, final Handlers handlers) {
+    private static Outcome run(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         final Transaction transaction = context.transaction();
         if (!transaction.isSupported()) {
             return context.fail("EXECABORT transactions are not supported: nothing was executed");
@@ -102,26 +100,58 @@ public final class TransactionCommands {
         if (transaction.failure() != null) {
             return context.fail("EXECABORT " + transaction.failure());
         }
-        Outcome refusal = transaction.appends() == 0 ? null : BatchAppends.refusal(context);
+        Outcome refusal = transaction.appends() == 0 ? null : admitAppends(context);
         if (refusal == null
                 && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
-            refusal = TransactionConditions.readiness(exec, context);
+            refusal = Admission.leader(Command.EXEC, Level.STREAMS, context);
         }
         if (refusal != null) {
             return refusal;
         }
         if (transaction.watched().hasChanged(context.log())) {
-            return BatchAppends.refuse(Replies::nullArray, context);
+            return refuse(Replies::nullArray, context);
         }
         if (transaction.hasCommands()) {
             return new TransactionRun(context, handlers).run();
         }
-        return transaction.appends() == 0 ? Status.EMPTY_ARRAY.send(context) : BatchAppends.append(context);
+        return transaction.appends() == 0
+                ? send(Value.EMPTY_ARRAY, context)
+                : reply(BatchAppends.append(context, context.node().newResult()), context);
+    }
+
+    /** Returns null if the transaction's appends can be made now. */
+    private static @Nullable Outcome admitAppends(final CommandContext context) {
+        // The user's permissions may have changed since the appends were queued.
+        final String denial = context.auth().refusal(Command.APPEND, 2);
+        if (denial != null) {
+            return context.fail(denial);
+        }
+        final Outcome refusal = Admission.leader(Command.MULTI, Level.WRITERS, context);
+        if (refusal == Outcome.TAKEN && !context.log().isLeader()) {
+            context.onRefused(
+                    context.transaction().writer(), context.transaction().firstSeq());
+        }
+        final Result result = refusal != null
+                ? null
+                : BatchAppends.refusal(context, context.node().newResult());
+        return result != null ? reply(result, context) : refusal;
+    }
+
+    /** Answers an EXEC that runs nothing because of the table's state. */
+    static Outcome refuse(final Result.Reply reply, final CommandContext context) {
+        final Transaction transaction = context.transaction();
+        return reply(
+                context.node().newResult().reply(reply).forWriter(transaction.writer(), transaction.firstSeq()),
+                context);
+    }
+
+    private static Outcome reply(final Result result, final CommandContext context) {
+        return ReplyStage.send(Command.EXEC, Route.LEADER, result, context);
     }
 
     public static Outcome discard(final CommandContext context) {
         return context.isInTransaction()
-                ? endIfTaken(Status.OK.send(context), context)
+                ? endIfTaken(send(Value.OK, context), context)
                 : context.fail("ERR DISCARD without MULTI");
     }
 
@@ -133,30 +163,14 @@ public final class TransactionCommands {
     }
 
     /** A reply that is known at once. It takes a slot, so that the next batch need not wait for this one's commit. */
-    private enum Status implements Completion {
-        OK,
-        QUEUED,
-        EMPTY_ARRAY;
-
-        Outcome send(final CommandContext context) {
-            if (context.replyTurn() == Outcome.TAKEN) {
-                complete(context.pending(), context);
-            } else if (context.pending().isFull()) {
-                return Outcome.AFTER_FREE_SLOT;
-            } else {
-                context.pending().add(this, 0, 0);
-            }
-            return Outcome.TAKEN;
+    private static Outcome send(final Value value, final CommandContext context) {
+        if (context.replyTurn() == Outcome.TAKEN) {
+            value.write(context.replies(), 0, 0);
+        } else if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        } else {
+            context.pending().add(value, Await.NOTHING, 0, 0, 0);
         }
-
-        @Override
-        public boolean complete(final PendingReplies slot, final CommandContext context) {
-            switch (this) {
-                case OK -> context.replies().ok();
-                case QUEUED -> context.replies().queued();
-                case EMPTY_ARRAY -> context.replies().arrayHeader(0);
-            }
-            return true;
-        }
+        return Outcome.TAKEN;
     }
 }

@@ -1,14 +1,13 @@
 package io.quorumlog.command.transaction;
 
+import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.reply.PlannedReply;
-import io.quorumlog.command.stream.reply.HeldReplies;
-import io.quorumlog.command.writer.BatchAppends;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +36,19 @@ final class TransactionReply implements Completion {
     private final int replyBytes;
     private final byte[] text;
 
-    /** The end of the log that a transaction without changes has seen; 0 for one with changes. */
-    private long readIndex;
-
-    TransactionReply(final HeldReplies replies, final int commands, final int messages, final CommandContext context) {
+    TransactionReply(final ReplyPlan replies, final int commands, final int messages, final CommandContext context) {
         this.context = context;
         this.messages = messages;
         appends = context.transaction().appends();
         writer = context.transaction().writer();
         firstSeq = context.transaction().firstSeq();
-        final boolean isShort = !replies.hasMessages()
+        final boolean isShort = !replies.readsLog()
                 && replies.bytes() <= Math.min(ReplyOutput.MAX_CLAIM_BYTES, commands * SHORT_BYTES_PER_COMMAND);
-        text = isShort ? replies.text() : NO_TEXT;
-        longReply = isShort ? null : replies.finish(context);
+        text = isShort ? replies.compact() : NO_TEXT;
+        longReply = isShort ? null : new PlannedReply(context);
+        if (longReply != null) {
+            longReply.setPlan(replies);
+        }
         replyBytes = replies.bytes();
     }
 
@@ -60,51 +59,34 @@ final class TransactionReply implements Completion {
 
     /** A slot must be free. */
     Outcome queue(final boolean hasChanges) {
-        final ReplicatedLog log = context.log();
-        readIndex = hasChanges ? 0 : log.lastIndex();
-        context.pending().add(this, hasChanges ? log.lastIndex() : log.requestRead(), log.term());
+        context.pending().add(this, hasChanges ? Await.OWN_ENTRY : Await.READ_BARRIER, 0, 0, 0);
         return longReply == null ? Outcome.TAKEN : context.continueWith(longReply);
     }
 
     @Override
-    public boolean complete(final PendingReplies slot, final CommandContext unused) {
-        final PendingReplies.Fate fate = readIndex == 0 ? slot.fate(context) : fateOfRead(slot);
-        switch (fate) {
-            case COMMITTED -> count();
-            case REPLACED -> context.replies().notLeader(context.log());
-            case TRIMMED, UNCERTAIN -> context.replies().error(UNCERTAIN);
-            case OPEN -> {
-                return false;
-            }
-        }
-        final boolean isCommitted = fate == PendingReplies.Fate.COMMITTED;
-        if (!isCommitted) {
-            BatchAppends.onRefused(writer, firstSeq, context);
-        }
-        if (longReply != null && isCommitted) {
-            longReply.startWriting();
-        } else if (longReply != null) {
-            longReply.cancel();
-        } else if (isCommitted) {
-            context.replies().bytes(new UnsafeBuffer(text), 0, text.length);
-        }
-        return true;
-    }
-
-    private void count() {
+    public void succeed(final PendingReplies slot, final CommandContext unused) {
         context.node().traffic().countAppends(appends);
         for (int i = 0; i < messages; i++) {
-            context.countMessage();
+            context.node().traffic().countMessage();
+        }
+        if (longReply != null) {
+            longReply.startWriting();
+        } else {
+            context.replies().bytes(new UnsafeBuffer(text), 0, text.length);
         }
     }
 
-    private PendingReplies.Fate fateOfRead(final PendingReplies slot) {
-        final ReplicatedLog log = context.log();
-        if (!slot.isInLeadersTerm(log)) {
-            return PendingReplies.Fate.REPLACED;
+    @Override
+    public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+        return UNCERTAIN;
+    }
+
+    @Override
+    public boolean onFailure(final PendingReplies slot, final CommandContext unused) {
+        context.onRefused(writer, firstSeq);
+        if (longReply != null) {
+            longReply.cancel();
         }
-        return log.confirmedRead() >= slot.number() && log.commitIndex() >= readIndex
-                ? PendingReplies.Fate.COMMITTED
-                : PendingReplies.Fate.OPEN;
+        return true;
     }
 }

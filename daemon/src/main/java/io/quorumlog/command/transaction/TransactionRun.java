@@ -5,23 +5,31 @@ import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
+import io.quorumlog.command.Admission;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
-import io.quorumlog.command.stream.TransactionConditions;
-import io.quorumlog.command.stream.reply.HeldReplies;
+import io.quorumlog.command.Value;
+import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link StagedBatch}, and
- * reply to {@link HeldReplies}. The draft is appended only if all of them have ended within the limits.
+ * their results are collected. The batch is appended only if all of them have ended within the limits.
  */
 final class TransactionRun {
     private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
@@ -34,31 +42,34 @@ final class TransactionRun {
     private final CommandContext context;
     private final ReplicatedLog log;
     private final Transaction transaction;
-    private final TransactionCommands.Handlers handlers;
-    private final StagedBatch draft;
+    private final BiFunction<Command, CommandContext, Handler> handlers;
+    private final StagedBatch batch;
 
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
-    private final HeldReplies replies = new HeldReplies();
+    private final ReplyPlan replies;
     private final long lastStep;
     /** Whether a command has run in several parts. */
     private boolean hasParts;
 
-    TransactionRun(final CommandContext context, final TransactionCommands.Handlers handlers) {
+    private int messages;
+
+    TransactionRun(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         this.context = context;
         this.handlers = handlers;
         log = context.log();
         transaction = context.transaction();
-        draft = log.proposer().staged();
+        batch = log.proposer().staged();
 
         lastStep = log.streams().work().steps() + WorkBudget.MAX_STEPS;
         requests = transaction.requests();
         parser.holdLarge(true);
+        replies = new ReplyPlan(context);
     }
 
     Outcome run() {
         if (!log.streams().work().mayRead()) {
-            return context.retryIn(1);
+            return Outcome.YIELD;
         }
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
@@ -72,8 +83,8 @@ final class TransactionRun {
             }
         }
         final int effectBytes = BatchAppends.effectBytes(transaction);
-        return draft.open(mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes)
-                ? runOnDraft()
+        return batch.open(mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes)
+                ? runStaged()
                 : Outcome.AFTER_APPENDS_RESUME;
     }
 
@@ -83,44 +94,54 @@ final class TransactionRun {
         if (denial != null) {
             return context.fail(denial);
         }
-        final String conflict = TransactionConditions.conflict(request, context);
-        return conflict == null
-                ? TransactionConditions.diskWait(request, context)
-                : BatchAppends.refuse(reply -> reply.error(conflict), context);
+        final Handler handler = handlers.apply(request.command(), context);
+        // An invalid request fails when it runs.
+        final String conflict = syntaxError(handler, request) == null ? handler.conflict(request, context) : null;
+        if (conflict != null) {
+            return TransactionCommands.refuse(reply -> reply.error(conflict), context);
+        }
+        // Waiting later would discard the batch at every poll, which may reload the table.
+        return Admission.awaitsDisk(request.command(), context) ? Outcome.POLL : null;
     }
 
-    private Outcome runOnDraft() {
+    private @Nullable String syntaxError(final Handler handler, final Request request) {
+        final ArgumentCursor arguments = context.node().arguments(request, 1);
+        handler.parse(arguments);
+        return arguments.error();
+    }
+
+    private Outcome runStaged() {
         final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
-        final CommandContext inner = context.forDraft(replies);
+
         log.streams().work().addReads(-extraReads);
-        final Outcome failure = runAll(inner);
+        final Outcome failure = runAll();
         log.streams().work().addReads(extraReads);
-        inner.close();
 
         if (failure != null) {
-            draft.discard();
+            batch.discard();
             return failure;
         }
-        final TransactionReply reply = new TransactionReply(replies, requests.size(), inner.draftedMessages(), context);
+        final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
         if (!reply.takeMemory()) {
-            draft.discard();
+            batch.discard();
             return abort("too many long replies are in progress; try again");
         }
-        final boolean hasChanges = !draft.isEmpty();
-        draft.propose(() -> BatchAppends.appendReserved(false, context));
+        final boolean hasChanges = !batch.isEmpty();
+        batch.propose(() -> BatchAppends.appendReserved(false, context));
         return reply.queue(hasChanges);
     }
 
     /** Returns null if all commands have run. */
-    private @Nullable Outcome runAll(final CommandContext inner) {
-        inner.replies().arrayHeader(requests.size());
+    private @Nullable Outcome runAll() {
+        replies.replies.arrayHeader(requests.size());
         long appendIndex = log.lastIndex();
         for (final DirectBuffer queued : requests) {
             if (queued == null) {
-                inner.replies().integer(++appendIndex);
+                replies.replies.integer(++appendIndex);
                 continue;
             }
-            final Outcome failure = runCommand(parse(queued), inner);
+            final Outcome failure = runCommand(parse(queued));
+            context.request().restart();
             if (failure != null) {
                 return failure;
             }
@@ -128,58 +149,77 @@ final class TransactionRun {
         return null;
     }
 
-    private @Nullable Outcome runCommand(final Request request, final CommandContext inner) {
-        final Command command = request.command();
-        final int bytesBefore = replies.bytes();
-        Outcome outcome;
+    private @Nullable Outcome runCommand(final Request request) {
+        Result result;
         do {
-            outcome = handlers.run(command, request, inner);
-            inner.onAttempt(outcome == Outcome.TAKEN);
-            inner.pending().answer(inner);
-            hasParts |= outcome != Outcome.TAKEN;
+            result = attempt(request, context.node().newResult());
+            if (result.outcome() == Outcome.TAKEN) {
+                collect(result);
+            }
+            hasParts |= result.outcome() != Outcome.TAKEN;
             final String limit = brokenLimit();
             if (limit != null) {
                 return abort(limit);
             }
             if (!log.streams().work().mayRead()) {
                 return transaction.countAttempt() < MAX_ATTEMPTS
-                        ? retry(context.retryIn(1))
+                        ? retry(Outcome.YIELD)
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
                                 + " index nodes from the disk; nothing was executed");
             }
-        } while (pauseNs(outcome, inner) == 1);
-        if (outcome == Outcome.AFTER_PAUSE || outcome == Outcome.AFTER_APPENDS_RESUME) {
-            return retry(outcome == Outcome.AFTER_PAUSE ? context.retryIn(pauseNs(outcome, inner)) : outcome);
-        }
+        } while (result.outcome() == Outcome.YIELD);
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
-        final String limitError = replies.limitError(bytesBefore);
-        if (limitError != null) {
-            return abort("Transaction discarded because of: " + limitError);
+        if (result.value() instanceof CommandError error && error.isLimit()) {
+            return abort("Transaction discarded because of: " + error.text());
         }
-        return outcome == Outcome.TAKEN && inner.pending().isEmpty() && inner.active() == null
-                ? null
-                : abort("'" + command.lowerCaseName() + "' would have to wait; nothing was executed");
+        return result.outcome() == Outcome.TAKEN ? null : retry(result.outcome());
     }
 
-    /** Discarding a draft that can't be undone loads the table again, which stops all stream commands. Once is enough. */
+    /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
+    private Result attempt(final Request request, final Result result) {
+        final Handler handler = handlers.apply(request.command(), context);
+        final String error = syntaxError(handler, request);
+        if (error != null) {
+            return result.error(error);
+        }
+        handler.dropCondition();
+        if (!handler.prefetch(request, context)) {
+            return result.outcome(Outcome.YIELD);
+        }
+        handler.apply(request, context, result);
+        if (handler.route(request) == Route.FRESH_READ || result.value() instanceof BlockingRead.Attempts) {
+            context.node().traffic().countRead();
+        }
+        return result.value() instanceof Result.Blocking blocking ? blocking.poll(result) : result;
+    }
+
+    private void collect(final Result result) {
+        if (result.value() instanceof ReplyPlan plan) {
+            replies.addAll(plan);
+        } else {
+            result.writeTo(replies.replies);
+        }
+        messages += result.value() == Value.ADDED_ID ? 1 : 0;
+        final String audit = result.audit();
+        if (audit != null) {
+            batch.unlessDiscarded(() -> context.audit(audit));
+        }
+    }
+
+    /** Discarding a batch that can't be undone loads the table again, which stops all stream commands. Once is enough. */
     private Outcome retry(final Outcome wait) {
-        return draft.canUndo()
+        return batch.canUndo()
                 ? wait
                 : abort("a transaction that deletes this many rows cannot wait for the disk; nothing was executed,"
                         + " so send the deletion and the other commands in separate transactions");
     }
 
-    /** A pause of 1 only divides work among iterations. A longer one waits for something else. */
-    private long pauseNs(final Outcome outcome, final CommandContext inner) {
-        return outcome == Outcome.AFTER_PAUSE ? outcome.deadlineNs(inner) - log.nowNs() : 0;
-    }
-
     private @Nullable String brokenLimit() {
-        if (draft.effectBytes() > StagedBatch.MAX_EFFECT_BYTES) {
+        if (batch.effectBytes() > StagedBatch.MAX_EFFECT_BYTES) {
             return limit("the rows that a transaction changes are", StagedBatch.MAX_EFFECT_BYTES);
         }
         // A single part fits a batch, even if its message is larger than a batch of several.
-        if (draft.batchBytes() > StagedBatch.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
+        if (batch.batchBytes() > StagedBatch.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
             return limit("the log entries of a transaction are", StagedBatch.MAX_BATCH_BYTES);
         }
         if (replies.bytes() > MAX_REPLY_BYTES) {

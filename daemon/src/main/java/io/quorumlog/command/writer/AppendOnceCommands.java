@@ -1,61 +1,56 @@
 package io.quorumlog.command.writer;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Result;
 import io.quorumlog.command.Transaction;
-import io.quorumlog.writer.Writers;
+import io.quorumlog.command.reply.IndexReply;
 
-/** APPENDONCE and APPENDIFONCE. They are pipelined, and allocate only for an error. */
-public final class AppendOnceCommands {
-    private AppendOnceCommands() {}
+/** APPENDONCE and APPENDIFONCE. They allocate only for an error. */
+public final class AppendOnceCommands implements Handler {
+    private long writer;
+    private long seq;
+    private long condition;
 
-    public static Outcome appendOnce(final Request request, final CommandContext context) {
-        return append("APPENDONCE", request, Transaction.UNCONDITIONAL, context);
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        condition = arguments.request().command() == Command.APPENDIFONCE
+                ? arguments.at(3).number("last", 0, Long.MAX_VALUE)
+                : Transaction.UNCONDITIONAL;
+        writer = WriterChecks.id(arguments.at(1));
+        seq = WriterChecks.seq(arguments);
     }
 
-    public static Outcome appendIfOnce(final Request request, final CommandContext context) {
-        final long last = request.argumentAsLong(3);
-        return last == Request.NOT_A_NUMBER
-                ? context.fail(Errors.notInRange("last", request, 3, 0, Long.MAX_VALUE))
-                : append("APPENDIFONCE", request, last, context);
+    @Override
+    public void onNotAdmitted(final boolean isRedirect, final CommandContext context) {
+        context.onRefused(isRedirect ? writer : 0, seq);
     }
 
-    private static Outcome append(
-            final String command, final Request request, final long condition, final CommandContext context) {
-        final long writer = request.argumentAsLong(1);
-        final long seq = request.argumentAsLong(2);
-        final String error = WriterChecks.syntax(request, writer, seq);
-        if (error != null) {
-            return context.fail(error);
-        }
-        if (context.pending().isFull()) {
-            return Outcome.AFTER_FREE_SLOT;
-        }
-        final Outcome refusal = WriterChecks.append(command, writer, seq, context);
-        if (refusal != null) {
-            return refusal;
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        if (!WriterChecks.select(writer, seq, context, result)) {
+            return result;
         }
         final ReplicatedLog log = context.log();
         if (seq <= log.writers().lastSeq()) {
-            final long index = WriterChecks.find(seq, context);
+            final long index = WriterChecks.find(0, seq, context);
             return index > 0
-                    ? IndexReply.REPEATED.queue(index, IndexReply.NO_ARRAY, writer, seq, context)
-                    : WriterChecks.notFound(index, writer, seq, context);
+                    ? IndexReply.REPEATED
+                            .of(IndexReply.NO_ARRAY, writer, seq, result)
+                            .after(Await.EARLIER_ENTRY, index)
+                    : WriterChecks.notFound(index, seq, context, result);
         }
         if (condition != Transaction.UNCONDITIONAL && condition != log.lastClientIndex()) {
-            return DeferredReply.error("CONFLICT last is " + log.lastClientIndex(), writer, seq, context);
+            return result.error("CONFLICT last is " + log.lastClientIndex());
         }
         final int payload = request.argumentCount() - 1;
-        final int length = request.argumentLength(payload);
-        if (!log.proposer().reserve(1, length, Writers.EFFECT_BYTES)) {
-            return Outcome.AFTER_APPENDS_RESUME;
-        }
-        log.writers().record(seq);
-        final long index =
-                log.proposer().appendInBatch(request.buffer(), request.argumentOffset(payload), length, true);
-        return IndexReply.APPENDED.queue(index, IndexReply.NO_ARRAY, writer, seq, context);
+        final boolean isAppended = log.writers()
+                .append(seq, request.buffer(), request.argumentOffset(payload), request.argumentLength(payload));
+        return IndexReply.APPENDED.of(IndexReply.NO_ARRAY, writer, seq, result).changed(isAppended);
     }
 }

@@ -2,15 +2,16 @@ package io.quorumlog.command.writer;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplicatedLog;
-import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
 import io.quorumlog.command.Transaction;
+import io.quorumlog.command.reply.IndexReply;
 import io.quorumlog.writer.RunSearch;
 import io.quorumlog.writer.Writers;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The appends of a transaction: their conditions, their writer, and their consecutive entries. */
@@ -18,14 +19,15 @@ public final class BatchAppends {
     private BatchAppends() {}
 
     /** The error for an append command with invalid arguments; null if it can be queued. */
-    public static @Nullable String syntax(final Command command, final Request request) {
-        final String error = hasWriter(command)
-                ? WriterChecks.syntax(request, request.argumentAsLong(1), request.argumentAsLong(2))
-                : null;
-        final int last = command.payloadArgument() - 1;
-        return error == null && hasCondition(command) && request.argumentAsLong(last) == Request.NOT_A_NUMBER
-                ? Errors.notInRange("last", request, last, 0, Long.MAX_VALUE)
-                : error;
+    public static @Nullable String syntax(final Command command, final ArgumentCursor arguments) {
+        if (hasWriter(command)) {
+            WriterChecks.id(arguments);
+            WriterChecks.seq(arguments);
+        }
+        if (hasCondition(command)) {
+            arguments.number("last", 0, Long.MAX_VALUE);
+        }
+        return arguments.error();
     }
 
     /** Returns false if the append must wait for memory. */
@@ -51,47 +53,31 @@ public final class BatchAppends {
     }
 
     /** Handles an EXEC whose appends are a repeat, or can't be made now. Returns null if they can. */
-    public static @Nullable Outcome refusal(final CommandContext context) {
-        // The user's permissions may have changed since the appends were queued.
-        final String denial = context.auth().refusal(Command.APPEND, 2);
-        if (denial != null) {
-            return context.fail(denial);
-        }
+    public static @Nullable Result refusal(final CommandContext context, final Result result) {
         final Transaction transaction = context.transaction();
         final ReplicatedLog log = context.log();
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
-        final Outcome refusal = writer == 0
-                ? WriterChecks.leader("MULTI", context)
-                : WriterChecks.append("MULTI", writer, firstSeq, context);
-        if (refusal != null) {
-            return refusal;
+        if (writer != 0 && !log.writers().isReady()) {
+            return result.outcome(Outcome.POLL);
+        }
+        if (writer != 0 && !WriterChecks.select(writer, firstSeq, context, result)) {
+            return result;
         }
         if (writer != 0 && firstSeq <= log.writers().lastSeq()) {
-            return transaction.hasCommands() ? refuseRepeat(writer, firstSeq, context) : repeat(transaction, context);
+            return transaction.hasCommands() ? refuseRepeat(firstSeq, result) : repeat(transaction, context, result);
         }
         if (transaction.condition() != Transaction.UNCONDITIONAL && transaction.condition() != log.lastClientIndex()) {
-            return DeferredReply.error("CONFLICT last is " + log.lastClientIndex(), writer, firstSeq, context);
+            return result.error("CONFLICT last is " + log.lastClientIndex());
         }
         return null;
     }
 
     /** The log does not hold the replies to the other commands. */
-    private static Outcome refuseRepeat(final long writer, final long firstSeq, final CommandContext context) {
+    private static Result refuseRepeat(final long firstSeq, final Result result) {
         final String error = "EXECABORT number " + firstSeq + " of this writer is used, so nothing was executed now;"
                 + " OUTCOME tells whether an earlier attempt was committed";
-        return DeferredReply.error(error, writer, firstSeq, context);
-    }
-
-    /** Answers an EXEC that runs nothing because of the table's state, once that is committed and known to be current. */
-    public static Outcome refuse(final Consumer<Replies> reply, final CommandContext context) {
-        final Transaction transaction = context.transaction();
-        return DeferredReply.read(reply, transaction.writer(), transaction.firstSeq(), context);
-    }
-
-    /** The client has been told to repeat a transaction. The writer is 0 if it has none. */
-    public static void onRefused(final long writer, final long firstSeq, final CommandContext context) {
-        WriterChecks.refused(writer, firstSeq, context);
+        return result.error(error);
     }
 
     /** An upper bound on the changes of the writer's row. */
@@ -100,15 +86,17 @@ public final class BatchAppends {
     }
 
     /** Appends and answers a transaction that has only appends. */
-    public static Outcome append(final CommandContext context) {
+    public static Result append(final CommandContext context, final Result result) {
         final Transaction transaction = context.transaction();
         final ReplicatedLog log = context.log();
         final int count = transaction.appends();
         if (!log.proposer().reserve(count, transaction.payloadBytes(), effectBytes(transaction))) {
-            return Outcome.AFTER_APPENDS_RESUME;
+            return result.changed(false);
         }
         appendReserved(true, context);
-        return IndexReply.APPENDED.queue(log.lastIndex(), count, transaction.writer(), transaction.firstSeq(), context);
+        return IndexReply.APPENDED
+                .of(count, transaction.writer(), transaction.firstSeq(), result)
+                .changes(1);
     }
 
     /** Appends the entries. {@code endsReservation} is false if other entries or changes follow. */
@@ -127,7 +115,7 @@ public final class BatchAppends {
     }
 
     /** Answers a batch whose first number is used. It is a repeat if its last number is as far away in the log. */
-    private static Outcome repeat(final Transaction transaction, final CommandContext context) {
+    private static Result repeat(final Transaction transaction, final CommandContext context, final Result result) {
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
         final long lastUsed = context.log().writers().lastSeq();
@@ -135,7 +123,7 @@ public final class BatchAppends {
         final long first = areAllUsed ? WriterChecks.find(0, firstSeq, context) : RunSearch.SKIPPED;
         final long last = areAllUsed ? WriterChecks.find(1, transaction.lastSeq(), context) : RunSearch.SKIPPED;
         if (first < 0 || last < 0 || (areAllUsed && first == RunSearch.SKIPPED && last == RunSearch.SKIPPED)) {
-            return WriterChecks.notFound(Math.min(first, last), writer, firstSeq, context);
+            return WriterChecks.notFound(Math.min(first, last), firstSeq, context, result);
         }
         final long lastIndex = last + transaction.appends() - 1 - transaction.lastSeqPosition();
         if (first == RunSearch.SKIPPED
@@ -144,8 +132,10 @@ public final class BatchAppends {
                 || last - first != transaction.lastSeqPosition() - transaction.firstSeqPosition()) {
             final String error = "EXECABORT the writer's last number is " + lastUsed + ", but numbers " + firstSeq
                     + " to " + transaction.lastSeq() + " were not appended as this batch; nothing was appended now";
-            return DeferredReply.error(error, writer, firstSeq, context);
+            return result.error(error);
         }
-        return IndexReply.REPEATED.queue(lastIndex, transaction.appends(), writer, firstSeq, context);
+        return IndexReply.REPEATED
+                .of(transaction.appends(), writer, firstSeq, result)
+                .after(Await.EARLIER_ENTRY, lastIndex);
     }
 }

@@ -2,12 +2,16 @@ package io.quorumlog.command.writer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.Result;
 import io.quorumlog.writer.RunSearch;
 import io.quorumlog.writer.WriterInfo;
 import io.quorumlog.writer.WriterRegistry;
@@ -17,40 +21,57 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** WRITER, WRITEREND, OUTCOME and WRITERS. */
-public final class WriterCommands {
+public final class WriterCommands implements Handler {
     private static final int MAX_INSTANCE_LENGTH = 64;
     /** Upper bound on the bytes of one writer in the reply to WRITERS. */
     private static final int LISTED_BYTES = 80 + WriterRegistry.MAX_NAME_LENGTH;
 
-    private WriterCommands() {}
+    private long writer;
+    private long seq;
 
-    public static Outcome writer(final Request request, final CommandContext context) {
-        final String error = invalidRegistration(request);
-        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("WRITER", context);
-        if (refusal != null) {
-            return refusal;
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        if (arguments.request().command() == Command.WRITER) {
+            arguments.fail(invalidRegistration(arguments.request()));
+        } else {
+            writer = WriterChecks.id(arguments);
+            seq = arguments.hasNext() ? WriterChecks.seq(arguments) : 0;
         }
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        return switch (request.command()) {
+            case WRITER -> register(request, context, result);
+            case WRITEREND -> end(context, result);
+            default -> outcome(context, result);
+        };
+    }
+
+    private static Result register(final Request request, final CommandContext context, final Result result) {
+
         final String name = request.argumentCount() > 1 ? new String(request.argumentBytes(1), US_ASCII) : "";
         final long instance = request.argumentCount() > 2 ? hash(request.argumentBytes(2)) : 0;
         final WriterRegistry registry = context.log().writers().registry();
         final WriterInfo holder = name.isEmpty() ? null : registry.named(name);
         if (holder != null && instance != 0 && holder.instance() == instance) {
-            return DeferredReply.read(idAndLastSeq(holder), context);
+            return result.reply(idAndLastSeq(holder));
         }
         if (holder == null && !name.isEmpty() && !registry.hasRoomForName()) {
             final String full = "OOM the cluster has reached its limit of " + registry.maxNamed()
                     + " named writers; list them with WRITERS, and remove unused ones with WRITEREND";
-            return DeferredReply.error(full, 0, 0, context);
+            return result.error(full);
         }
         if (name.isEmpty() && registry.mustWaitToEvict(context.log().nowNs())) {
-            return context.retryIn(1);
+            return result.outcome(Outcome.YIELD);
         }
         final WriterInfo writer = registry.register(name, instance);
-        return writer == null ? Outcome.AFTER_APPENDS_RESUME : DeferredReply.write(idAndLastSeq(writer), context);
+        return writer == null
+                ? result.changed(false)
+                : result.reply(idAndLastSeq(writer)).changes(1);
     }
 
     private static @Nullable String invalidRegistration(final Request request) {
@@ -86,7 +107,7 @@ public final class WriterCommands {
         }
     }
 
-    private static Consumer<Replies> idAndLastSeq(final WriterInfo writer) {
+    private static Result.Reply idAndLastSeq(final WriterInfo writer) {
         return replies -> {
             replies.arrayHeader(2);
             replies.integer(writer.id());
@@ -94,61 +115,46 @@ public final class WriterCommands {
         };
     }
 
-    public static Outcome end(final Request request, final CommandContext context) {
-        final long writer = request.argumentAsLong(1);
-        final String error = WriterChecks.syntax(request, writer, 1);
-        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("WRITEREND", context);
-        if (refusal != null) {
-            return refusal;
-        }
+    private Result end(final CommandContext context, final Result result) {
         final WriterRegistry registry = context.log().writers().registry();
         final WriterInfo holder = registry.holderOf(writer);
         if (holder == null) {
-            return DeferredReply.read(Replies::ok, context);
+            return result.reply(Replies::ok);
         }
         if (holder.id() != writer) {
-            return DeferredReply.error(WriterChecks.expired(writer, context), 0, 0, context);
+            return result.error(WriterChecks.expired(writer, context));
         }
-        return registry.remove(holder) ? DeferredReply.write(Replies::ok, context) : Outcome.AFTER_APPENDS_RESUME;
+        return result.reply(Replies::ok).changed(registry.remove(holder));
     }
 
     /**
      * The answer 0 is final: it is sent only when an entry is committed that takes the writer's last number to or beyond
      * this one, and every later leader has that entry.
      */
-    public static Outcome outcome(final Request request, final CommandContext context) {
-        final long writer = request.argumentAsLong(1);
-        final long seq = request.argumentAsLong(2);
-        final String error = WriterChecks.syntax(request, writer, seq);
-        final Outcome refusal = error != null ? context.fail(error) : WriterChecks.table("OUTCOME", context);
-        if (refusal != null) {
-            return refusal;
-        }
+    private Result outcome(final CommandContext context, final Result result) {
         final Writers writers = context.log().writers();
         if (!writers.select(writer)) {
-            return DeferredReply.error(WriterChecks.expired(writer, context), 0, 0, context);
+            return result.error(WriterChecks.expired(writer, context));
         }
         if (seq > writers.lastSeq()) {
-            return writers.giveUp(seq)
-                    ? DeferredReply.write(replies -> replies.integer(0), context)
-                    : Outcome.AFTER_APPENDS_RESUME;
+            return result.reply(replies -> replies.integer(0)).changed(writers.giveUp(seq));
         }
-        final long index = WriterChecks.find(seq, context);
+        final long index = WriterChecks.find(0, seq, context);
         return index >= RunSearch.SKIPPED
-                ? DeferredReply.read(replies -> replies.integer(index), context)
-                : WriterChecks.notFound(index, 0, seq, context);
+                ? result.reply(replies -> replies.integer(index))
+                : WriterChecks.notFound(index, seq, context, result);
     }
 
     /** Lists as many writers as the output has room for. */
     public static Outcome list(final Request request, final CommandContext context) {
         final long after = request.argumentCount() > 1 ? request.argumentAsLong(1) : 0;
-        if (after != 0 && !WriterChecks.isId(after)) {
+        if (after < 0 || after >= WriterRegistry.ID_LIMIT) {
             return context.fail(Errors.notInRange("after", request, 1, 0, WriterRegistry.ID_LIMIT - 1));
         }
         final Writers writers = context.log().writers();
         if (!writers.isReady()) {
             return context.log().nowNs() < context.leaderDeadlineNs()
-                    ? context.retryIn(WriterChecks.POLL_NS)
+                    ? Outcome.POLL
                     : context.fail("NOLEADER this node has not loaded the writers yet; try again shortly");
         }
         final int most = Math.max(ReplyOutput.LEAST_ROOM_BYTES, context.output().room()) / LISTED_BYTES;

@@ -109,4 +109,9 @@ public final class StreamTree {
     public StreamId id() {
         return id;
     }
+
+    /** Whether it has a live message with this ID. */
+    public boolean contains(final StreamId wanted) {
+        return rankFrom(wanted) < rankAfter(wanted);
+    }
 }

@@ -1,12 +1,11 @@
-package io.quorumlog.command.stream.reply;
+package io.quorumlog.command;
 
 import io.quorumlog.codec.server.ReplyWriter;
-import io.quorumlog.command.ReplyOutput;
 import org.agrona.AsciiEncoding;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes a message's ID as a bulk string. Does not allocate. */
-public final class IdText {
+final class IdText {
     private static final int MAX_BULK_LENGTH = ReplyWriter.bulkLength(2 * 20 + 1);
 
     private IdText() {}

@@ -1,11 +1,11 @@
-package io.quorumlog.command.stream;
+package io.quorumlog.command;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.codec.server.Request;
 
 /** The option names of the stream commands, which match in any case. */
-enum Keyword {
+public enum Keyword {
     ASYNC,
     BLOCK,
     CONSUMERS,
@@ -52,12 +52,7 @@ enum Keyword {
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.
     private final byte[] word = name().replace('_', '-').getBytes(US_ASCII);
 
-    boolean isAt(final Request request, final int argument) {
+    public boolean isAt(final Request request, final int argument) {
         return request.argumentEqualsIgnoreCase(argument, word);
-    }
-
-    /** Whether it is at this position, and another argument follows. */
-    boolean hasValueAt(final Request request, final int argument) {
-        return argument + 1 < request.argumentCount() && isAt(request, argument);
     }
 }

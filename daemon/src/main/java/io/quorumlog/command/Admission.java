@@ -1,0 +1,109 @@
+package io.quorumlog.command;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.status.LevelMessages;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from a command's row whether a request can run on this node now. Each method returns null if it can. Otherwise the
+ * request is answered, or must wait.
+ */
+public final class Admission {
+    /** Long enough for retention to find the oldest live message and to delete files. */
+    private static final long DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private Admission() {}
+
+    public static @Nullable Outcome check(final Command command, final Route route, final CommandContext context) {
+        return switch (route) {
+            case LOCAL -> null;
+            case FRESH_READ -> freshRead(command, context);
+            case LEADER -> leader(command, command.level(), context);
+        };
+    }
+
+    private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        final Outcome turn = context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        if (!context.isFresh()) {
+            return awaitFresh(context);
+        }
+        return log.level() < command.level()
+                ? levelTooLow(command, command.level(), context)
+                : resources(command, command.level(), context);
+    }
+
+    private static Outcome awaitFresh(final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        final RequestState request = context.request();
+        if (request.freshRead == 0) {
+            request.freshRead = log.requestFreshRead();
+            request.freshDeadlineNs = log.nowNs() + log.uncertainAfterNs();
+        }
+        if (request.freshRead != ReplicatedLog.NOT_LEADER && log.nowNs() < request.freshDeadlineNs) {
+            return Outcome.AFTER_FRESH_READ;
+        }
+        return log.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
+    }
+
+    /** Admits a request that needs the leader and a feature level. That of a transaction depends on its commands. */
+    public static @Nullable Outcome leader(final Command command, final int level, final CommandContext context) {
+        final ReplicatedLog log = context.log();
+        final RequestState request = context.request();
+        if (!log.isLeader() || log.term() != request.term) {
+            if (request.changedParts() > 0) {
+                return context.fail(Errors.UNCERTAIN);
+            }
+            request.restart(); // Earlier parts may have found nothing because of entries that were replaced since.
+            request.term = log.term();
+        }
+        if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        if (!log.isLeader()) {
+            if (command.is(CommandFlag.BLOCKS_IN_ELECTION) && context.isLibrary() && log.reachableLeaderId() == 0) {
+                return null;
+            }
+            return level >= Level.STREAMS ? context.redirectAfterElection() : context.redirect();
+        }
+        // A membership change waits for the commit of its level by itself.
+        final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? log.nextLevel() : log.level()) < level;
+        if ((isLevelTooLow || command.is(CommandFlag.CONTROL)) && !log.knowsWhatIsCommitted()) {
+            return Outcome.AFTER_FIRST_COMMIT;
+        }
+        return isLevelTooLow ? levelTooLow(command, level, context) : resources(command, level, context);
+    }
+
+    /** Writers and streams need the table. MULTI stands for a transaction's appends, which may have no writer. */
+    private static @Nullable Outcome resources(final Command command, final int level, final CommandContext context) {
+        if (level == Level.WRITERS
+                && command != Command.MULTI
+                && !context.log().writers().isReady()) {
+            return Outcome.POLL;
+        }
+        if (level < Level.STREAMS) {
+            return null;
+        }
+        if (!context.streams().isReady() || awaitsDisk(command, context)) {
+            return Outcome.POLL;
+        }
+        return command.is(CommandFlag.SEARCHES) && !context.streams().work().mayStart() ? Outcome.YIELD : null;
+    }
+
+    /** Whether the command needs space on a disk that is full, but not for long enough to refuse it. */
+    public static boolean awaitsDisk(final Command command, final CommandContext context) {
+        final long fullNs =
+                command.is(CommandFlag.NEEDS_DISK_SPACE) ? context.log().diskFullForNs() : -1;
+        return fullNs >= 0 && fullNs < DISK_WAIT_NS;
+    }
+
+    private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {
+        return context.fail(LevelMessages.tooLow(context.log().status(), command.name(), level));
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorumlog.command;
+
+import io.quorumlog.stream.StreamOperations;
+import io.quorumlog.stream.index.Prefetcher;
+
+/**
+ * What the pipeline keeps between the attempts of a connection's current request. A command whose changes exceed a batch
+ * runs in parts, one per iteration, and only each part is atomic.
+ */
+public final class RequestState {
+    private final Prefetcher prefetcher = new Prefetcher();
+
+    boolean isRetry;
+    long firstSeenNs;
+    long lastAttemptNs;
+
+    /** 0 unless the request waits for a fresh read. */
+    long freshRead;
+
+    long freshDeadlineNs;
+
+    /** Of the last attempt. */
+    long term;
+
+    private int position;
+    private long total;
+    private int changedParts;
+
+    public Prefetcher prefetcher() {
+        return prefetcher;
+    }
+
+    /** The argument at which the next part starts; 0 before the first part. */
+    public int position() {
+        return position;
+    }
+
+    /** How many of the earlier parts have changed something. */
+    public int changedParts() {
+        return changedParts;
+    }
+
+    /**
+     * Ends a part. The last one's value is the sum of all counts.
+     *
+     * @param count of the things that it has changed, or {@link StreamOperations#NOT_ACCEPTED}
+     * @param rest the arguments that are left
+     */
+    public Result endPart(final int count, final ArgumentCursor rest, final Result result) {
+        if (count == StreamOperations.NOT_ACCEPTED) {
+            return result.changed(false);
+        }
+        position = rest.position();
+        return endPart(count, !rest.hasNext(), result.changes(count > 0 ? 1 : 0));
+    }
+
+    /** The same for a part whose change, if it has made one, is noted in the result. */
+    public Result endPart(final long count, final boolean isLast, final Result result) {
+        total += count;
+        if (isLast) {
+            return result.integer(total);
+        }
+        changedParts += result.changes();
+        prefetcher.reset();
+        return result.outcome(Outcome.YIELD);
+    }
+
+    /** Forgets all parts. */
+    public void restart() {
+        position = 0;
+        total = 0;
+        changedParts = 0;
+        prefetcher.reset();
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorumlog.command.reply;
+
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplyPlan;
+
+/**
+ * The reply to a linearizable read, on any member. It is planned from the table, which includes uncommitted entries, and is
+ * sent once the log's end at that moment is committed. So it shows a state that was current during the request.
+ */
+class FreshReply extends PlannedReply {
+    static final String NO_MEMORY =
+            "OOM too many reads of many streams are in progress; try again, or name fewer streams";
+
+    private long planIndex;
+    private long planTerm;
+
+    /** When it stops waiting for the commit; {@link #NEVER} unless it waits for one. */
+    private long giveUpNs = NEVER;
+
+    FreshReply(final CommandContext context) {
+        super(context);
+    }
+
+    Outcome send(final ReplyPlan plan) {
+        context.node().traffic().countRead();
+        adopt(plan, 0);
+        resume();
+        return context.continueWith(this);
+    }
+
+    /** Takes a plan that was made in this call, and memory for it and {@code otherBytes}. */
+    void adopt(final ReplyPlan plan, final int otherBytes) {
+        if (!hold(plan.bytes() + otherBytes)) {
+            fail(NO_MEMORY);
+            return;
+        }
+        setPlan(plan);
+        planIndex = log.lastIndex();
+        planTerm = log.termAt(planIndex);
+        giveUpNs = log.nowNs() + log.uncertainAfterNs();
+    }
+
+    @Override
+    public void resume() {
+        while (awaitsCommit() && (isPlanLost() || isPlanCommitted())) {
+            giveUpNs = NEVER;
+            onDecided(!isPlanLost());
+        }
+        if (awaitsCommit() && log.nowNs() >= giveUpNs) {
+            giveUp();
+        }
+        super.resume();
+    }
+
+    /** The entries that the plan rests on are committed, or else replaced. */
+    void onDecided(final boolean isCommitted) {
+        if (isCommitted) {
+            startWriting();
+        } else {
+            giveUp();
+        }
+    }
+
+    boolean awaitsCommit() {
+        return isWaiting() && giveUpNs != NEVER;
+    }
+
+    boolean isPlanCommitted() {
+        return log.commitIndex() >= planIndex;
+    }
+
+    private boolean isPlanLost() {
+        return planIndex < log.baseIndex()
+                || planIndex > log.lastIndex()
+                || log.termAt(planIndex) != planTerm
+                || areMessagesLost();
+    }
+
+    void giveUp() {
+        fail(log.isLeader() ? Errors.UNCONFIRMED_LEADER : context.node().notLeader());
+    }
+
+    void fail(final String error) {
+        context.replies().error(error);
+        cancel();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return Math.min(super.deadlineNs(), giveUpNs);
+    }
+
+    @Override
+    public boolean outlivesLeadership() {
+        return true;
+    }
+}

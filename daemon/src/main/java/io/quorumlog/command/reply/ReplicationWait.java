@@ -1,0 +1,95 @@
+package io.quorumlog.command.reply;
+
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReadOptions;
+import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
+import java.util.concurrent.TimeUnit;
+
+/** Waits until enough followers have reported to store the connection's writes, for WAIT and WAITAOF. */
+public final class ReplicationWait implements Result.Blocking, ActiveCommand {
+    // A follower's reply wakes no session unless it commits something, so this polls, less often the longer it waits.
+    private static final long MIN_POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final long MAX_POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final CommandContext context;
+    private final ReplicatedLog log;
+    private final boolean isForFlush;
+    private final boolean needsOwnFlush;
+    private final long followers;
+    private final long startNs;
+    private final long untilNs;
+    private long index;
+    private long pollNs;
+    private boolean isOver;
+
+    public ReplicationWait(
+            final boolean isForFlush,
+            final boolean needsOwnFlush,
+            final long followers,
+            final long timeoutMs,
+            final CommandContext context) {
+        this.context = context;
+        this.isForFlush = isForFlush;
+        this.needsOwnFlush = needsOwnFlush;
+        this.followers = followers;
+        log = context.log();
+        startNs = log.nowNs();
+        untilNs = ReadOptions.blocksUntilNs(startNs, timeoutMs);
+    }
+
+    /** Earlier writes may be unanswered, and nobody has the staged ones yet. */
+    @Override
+    public Result poll(final Result result) {
+        index = log.proposer().staged().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
+        return result.reply(this::write);
+    }
+
+    /** All earlier requests are answered, so the commit index covers the connection's writes. */
+    @Override
+    public Outcome block(final CommandContext unused) {
+        index = log.commitIndex();
+        resume();
+        return context.continueWith(this);
+    }
+
+    @Override
+    public void resume() {
+        final long nowNs = log.nowNs();
+        final boolean isReached =
+                log.followersWith(index, isForFlush) >= followers && (log.flushedIndex() >= index || !needsOwnFlush);
+        isOver = !log.isLeader() || isReached || nowNs >= untilNs || !context.mayBlock();
+        pollNs = nowNs + Math.max(MIN_POLL_NS, Math.min(MAX_POLL_NS, (nowNs - startNs) / 4));
+        if (!log.isLeader()) {
+            context.replies().error(context.node().notLeader());
+        } else if (isOver) {
+            write(context.replies());
+        }
+    }
+
+    private void write(final Replies replies) {
+        if (isForFlush) {
+            replies.arrayHeader(2);
+            replies.integer(log.flushedIndex() >= index ? 1 : 0);
+        }
+        replies.integer(log.followersWith(index, isForFlush));
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    @Override
+    public long deadlineNs() {
+        return Math.min(untilNs, pollNs);
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return !isOver;
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorumlog.command.reply;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.command.Await;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Completion;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
+import java.util.Objects;
+
+/** Takes a handler's result: ends its batch, and decides what its reply waits for. */
+public final class ReplyStage {
+    private ReplyStage() {}
+
+    public static Outcome send(
+            final Command command, final Route route, final Result result, final CommandContext context) {
+        endBatch(command, result, context);
+        final Object value = result.value();
+        if (result.outcome() != Outcome.TAKEN || value == null) {
+            return result.outcome();
+        }
+        if (result.audit() != null) {
+            context.audit(result.audit());
+        }
+        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Completion completion) {
+            context.pending()
+                    .add(completion, await(result, context), result.earlierIndex(), result.first(), result.second());
+            return Outcome.TAKEN;
+        }
+        return sendOther(route, value, result, context);
+    }
+
+    private static Outcome sendOther(
+            final Route route, final Object value, final Result result, final CommandContext context) {
+        if (value instanceof Result.Blocking blocking) {
+            return blocking.block(context);
+        }
+        if (route == Route.LEADER && value instanceof ReplyPlan) {
+            return sendPlan(result, false, context);
+        }
+        // A connection holds at most one reply that is larger than its slot. Without a change, the request can run
+        // again.
+        final Outcome turn = result.changes() > 0 ? Outcome.TAKEN : context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        if (route == Route.LOCAL || result.await() == Await.NOTHING) {
+            result.writeTo(context.replies());
+            context.onRefused(value instanceof CommandError ? result.first() : 0, result.second());
+        } else if (route == Route.FRESH_READ) {
+            return new FreshReply(context).send(result.toPlan(context));
+        } else {
+            final Result.Reply reply =
+                    value instanceof CommandError error ? replies -> replies.error(error.text()) : (Result.Reply) value;
+            context.pending()
+                    .add(new ShortReply(reply, result.first(), result.second()), await(result, context), 0, 0, 0);
+        }
+        return Outcome.TAKEN;
+    }
+
+    /** Gives the changes an entry. That also keeps them out of a writer's run, which amends the batch's last effect. */
+    static void endBatch(final Command command, final Result result, final CommandContext context) {
+        if (result.changes() > 0 && command.is(CommandFlag.ENDS_BATCH)) {
+            context.log().proposer().endBatch();
+        }
+    }
+
+    private static Await await(final Result result, final CommandContext context) {
+        final int changes = result.changes() + context.request().changedParts();
+        if (changes == 0) {
+            return Objects.requireNonNullElse(result.await(), Await.READ_BARRIER);
+        }
+        return changes == 1 && result.changes() == 1 ? Await.OWN_ENTRY : Await.LAST_OF_SEVERAL_ENTRIES;
+    }
+
+    /** A message reaches a consumer only once its delivery is committed. */
+    static Outcome sendPlan(final Result result, final boolean closesOnFailover, final CommandContext context) {
+        final PlannedReply reply = new PlannedReply(context);
+        final ReplyPlan plan = result.toPlan(context);
+        reply.setPlan(plan);
+        reply.hold(plan.bytes());
+        context.pending().add(new LongReply(reply, closesOnFailover), await(result, context), 0, 0, 0);
+        return context.continueWith(reply);
+    }
+
+    private record ShortReply(Result.Reply reply, long writer, long seq) implements Completion {
+        @Override
+        public void succeed(final PendingReplies slot, final CommandContext context) {
+            reply.write(context.replies());
+        }
+
+        @Override
+        public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+            return Errors.UNCERTAIN_REPEAT;
+        }
+
+        @Override
+        public boolean onFailure(final PendingReplies slot, final CommandContext context) {
+            context.onRefused(writer, seq);
+            return true;
+        }
+    }
+
+    private record LongReply(PlannedReply reply, boolean closesOnFailover) implements Completion {
+        @Override
+        public void succeed(final PendingReplies slot, final CommandContext context) {
+            reply.startWriting();
+        }
+
+        @Override
+        public boolean onFailure(final PendingReplies slot, final CommandContext context) {
+            reply.end(closesOnFailover ? PlannedReply.State.BROKEN : PlannedReply.State.OVER);
+            return !closesOnFailover;
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.RequestState;
+import io.quorumlog.command.Result;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.IdList;
+
+/** XDEL. A request with many IDs runs in parts. */
+public final class DeleteCommand implements Handler {
+    private static final int FIRST_ID = 2;
+    private static final int IDS_PER_PART = 32;
+
+    private final IdList ids = new IdList();
+    private boolean exists;
+
+    @Override
+    public boolean prefetch(final Request request, final CommandContext context) {
+        final Streams streams = context.streams();
+        final RequestState parts = context.request();
+        final ArgumentCursor rest = context.node().arguments(request, Math.max(FIRST_ID, parts.position()));
+        exists = Lookups.select(request, 1, streams);
+        if (!exists || (parts.position() == 0 && !rest.hasOnlyIds())) {
+            return true;
+        }
+        while (rest.hasNext() && ids.size() < IDS_PER_PART) {
+            ids.add(rest.id());
+        }
+        return streams.work().mayRead() && parts.prefetcher().load(ids, streams.tree(), streams.work());
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final RequestState parts = context.request();
+        if (ids.size() == 0) {
+            // Redis reports an invalid ID only if the stream exists.
+            return exists ? result.error(Errors.INVALID_ID) : parts.endPart(0, true, result);
+        }
+        final ArgumentCursor rest =
+                context.node().arguments(request, Math.max(FIRST_ID, parts.position()) + ids.size());
+        return parts.endPart(context.streams().operations().deleteMessages(ids), rest, result);
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.compat.GlobPattern;
+import io.quorumlog.stream.Streams;
+import java.util.ArrayList;
+import java.util.List;
+
+/** SCAN. */
+public final class ScanCommand implements Handler {
+    // Bounds on a page, for which COUNT is only a hint, and on the time that matching it takes.
+    private static final int MAX_PAGE_NAMES = 1000;
+    private static final int MAX_PAGE_BYTES = 16 * 1024;
+    private static final int MAX_PATTERN_LENGTH = 2 * MessageEntry.MAX_NAME_LENGTH;
+    private static final int COMPARISONS_PER_STEP = 16;
+
+    private long cursor;
+    private long count = 10;
+    private int pattern;
+    private boolean wantsStreams = true;
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        final Request request = arguments.request();
+        cursor = arguments.unsigned("ERR invalid cursor");
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.COUNT, 1)) {
+                count = arguments.atLeast(1, Errors.SYNTAX);
+            } else if (arguments.accept(Keyword.MATCH, 1)) {
+                pattern = arguments.skip();
+            } else if (arguments.accept(Keyword.TYPE, 1)) {
+                wantsStreams = Keyword.STREAM.isAt(request, arguments.skip());
+            } else {
+                arguments.fail(Errors.SYNTAX);
+            }
+        }
+        if (pattern != 0 && request.argumentLength(pattern) > MAX_PATTERN_LENGTH) {
+            arguments.fail("ERR the pattern has " + request.argumentLength(pattern) + " bytes; the limit is "
+                    + MAX_PATTERN_LENGTH);
+        }
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        final List<byte[]> names = new ArrayList<>();
+        final long next =
+                wantsStreams ? streams.scan(cursor, Math.min(count, MAX_PAGE_NAMES), MAX_PAGE_BYTES, names) : 0;
+        if (pattern != 0) {
+            final byte[] glob = request.argumentBytes(pattern);
+            final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
+            streams.work().addSteps(nameBytes * glob.length / COMPARISONS_PER_STEP);
+            names.removeIf(name -> !GlobPattern.matches(glob, name));
+        }
+        final ReplyPlan plan = new ReplyPlan(context);
+        plan.replies.arrayHeader(2);
+        plan.replies.bulk(Long.toString(next));
+        plan.replies.arrayHeader(names.size());
+        names.forEach(plan.replies::bulk);
+        return result.plan(plan);
+    }
+}

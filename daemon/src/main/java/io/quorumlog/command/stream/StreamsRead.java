@@ -1,0 +1,139 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.ReadOptions;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.Groups;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** What XREAD and XREADGROUP share: their options, and the shape of their reply. An instance is one request. */
+abstract class StreamsRead implements Handler, BlockingRead.Attempts {
+    /** A reply is planned in one step, with a snapshot of each stream. */
+    private static final int MAX_STREAMS = 1024;
+
+    private static final int STREAM_BYTES = 144;
+    private static final long NOT_BLOCKING = -1;
+
+    final CommandContext context;
+    final Streams streams;
+
+    /** Not positive if there is no limit. */
+    long count;
+
+    boolean isNoAck;
+
+    /** The position of the group's name, which the consumer's follows; 0 if there is none. */
+    int groupAt;
+
+    /** How many streams the current attempt has added to its reply. */
+    int answeredStreams;
+
+    private final List<UnsafeBuffer> names = new ArrayList<>();
+    private long blockMs = NOT_BLOCKING;
+
+    StreamsRead(final CommandContext context) {
+        this.context = context;
+        streams = context.streams();
+    }
+
+    /** Reads the ID that belongs to a stream. */
+    abstract void parseSource(UnsafeBuffer name, ArgumentCursor id);
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        final Request request = arguments.request();
+        final boolean hasGroup = request.command() == Command.XREADGROUP;
+        while (arguments.error() == null && !arguments.accept(Keyword.STREAMS, 1)) {
+            parseOption(arguments, hasGroup);
+        }
+        final int sources = arguments.remaining() / 2;
+        arguments.require(
+                arguments.remaining() % 2 == 0,
+                "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+        if (sources > MAX_STREAMS) {
+            arguments.fail("ERR " + request.command() + " takes at most " + MAX_STREAMS + " streams, not " + sources);
+        }
+        if (hasGroup) {
+            arguments.require(groupAt > 0, "ERR Missing GROUP option for XREADGROUP");
+            arguments.checkName("group", groupAt, Groups.MAX_NAME_LENGTH);
+            arguments.checkName("consumer", groupAt + 1, Groups.MAX_NAME_LENGTH);
+        }
+        for (int key = arguments.position(); arguments.at(key + sources).hasNext(); key++) {
+            final UnsafeBuffer name = new UnsafeBuffer(request.argumentBytes(key));
+            names.add(name);
+            parseSource(name, arguments);
+            arguments.checkName("stream", key, MessageEntry.MAX_NAME_LENGTH);
+        }
+    }
+
+    private void parseOption(final ArgumentCursor arguments, final boolean hasGroup) {
+        if (arguments.accept(Keyword.BLOCK, 1)) {
+            blockMs = arguments.timeoutMs();
+        } else if (arguments.accept(Keyword.COUNT, 1)) {
+            count = arguments.integer();
+        } else if (arguments.accept(Keyword.NOACK)) {
+            arguments.require(
+                    hasGroup, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.");
+            isNoAck = true;
+        } else if (arguments.accept(Keyword.GROUP, 2)) {
+            arguments.require(
+                    hasGroup, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
+            groupAt = arguments.skip();
+            arguments.skip();
+        } else {
+            arguments.fail(Errors.SYNTAX);
+        }
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        return result.blocking(this);
+    }
+
+    @Override
+    public List<UnsafeBuffer> names() {
+        return names;
+    }
+
+    @Override
+    public long untilNs(final long arrivedNs) {
+        return blockMs == NOT_BLOCKING ? arrivedNs : ReadOptions.blocksUntilNs(arrivedNs, blockMs);
+    }
+
+    /** Adds a stream's name. The array of its messages must follow. */
+    ReplyPlan addStream(final UnsafeBuffer name, final ReplyPlan parts) {
+        answeredStreams++;
+        if (!parts.replies.isResp3()) {
+            parts.replies.arrayHeader(2);
+        }
+        parts.replies.bulk(name, 0, name.capacity());
+        // This bounds the streams of all reads in progress, not only their heap.
+        return parts.charge(parts.replies.isResp3() ? STREAM_BYTES : STREAM_BYTES + ReplyPlan.PART_BYTES);
+    }
+
+    /** Ends an attempt with the streams that it has added. */
+    Result reply(final ReplyPlan parts, final Result result) {
+        if (answeredStreams == 0) {
+            return result.reply(BlockingRead.EMPTY);
+        }
+        final ReplyPlan plan = new ReplyPlan(context);
+        if (plan.replies.isResp3()) {
+            plan.replies.mapHeader(answeredStreams);
+        } else {
+            plan.replies.arrayHeader(answeredStreams);
+        }
+        return result.plan(plan.addAll(parts));
+    }
+}

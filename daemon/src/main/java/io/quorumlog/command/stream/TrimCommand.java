@@ -1,0 +1,38 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Result;
+import io.quorumlog.stream.Streams;
+
+/** XTRIM. */
+public final class TrimCommand implements Handler {
+    private final TrimOptions options = new TrimOptions();
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        options.reset();
+        arguments.skip();
+        while (arguments.hasNext()) {
+            arguments.require(options.accept(arguments), Errors.SYNTAX);
+        }
+        arguments.fail(options.combinationError(true));
+    }
+
+    @Override
+    public boolean prefetch(final Request request, final CommandContext context) {
+        return !options.mustWait(context.streams());
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        final long excess = Lookups.select(request, 1, streams) ? options.excess(streams) : 0;
+        return excess == 0
+                ? result.integer(0)
+                : result.integer(excess).changed(streams.operations().trim(excess));
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** XREAD. */
+public final class XRead extends StreamsRead {
+    private static final long NO_VERSION = -1;
+
+    private enum Start {
+        AFTER_ID,
+        /** {@code $} */
+        AFTER_LAST,
+        /** {@code +} */
+        AT_LAST
+    }
+
+    private record Source(UnsafeBuffer name, Start start, StreamId after) {}
+
+    private final List<Source> sources = new ArrayList<>();
+
+    private int bytes;
+
+    /** Whether a committed state has had no messages for it. That state fixes the meaning of {@code $} and {@code +}. */
+    private boolean isSettled;
+
+    private long seenVersion = NO_VERSION;
+
+    public XRead(final CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    void parseSource(final UnsafeBuffer name, final ArgumentCursor id) {
+        if (id.accept('>')) {
+            id.fail(
+                    "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
+            return;
+        }
+        final Start start = id.accept('$') ? Start.AFTER_LAST : id.accept('+') ? Start.AT_LAST : Start.AFTER_ID;
+        sources.add(new Source(name, start, start == Start.AFTER_ID ? id.id().copy() : new StreamId()));
+        bytes += ReplyPlan.PART_BYTES + name.capacity();
+    }
+
+    @Override
+    public byte @Nullable [] group() {
+        return null;
+    }
+
+    @Override
+    public int bytes() {
+        return bytes;
+    }
+
+    /** Reads nothing from the log. */
+    @Override
+    public Result poll(final Result result) {
+        if (isSettled && seenVersion == streams.version()) {
+            return result.reply(BlockingRead.EMPTY);
+        }
+        final ReplyPlan parts = new ReplyPlan(context);
+        answeredStreams = 0;
+        for (final Source source : sources) {
+            streams.select(source.name(), 0, source.name().capacity());
+            final MessageRange range = rangeOf(source);
+            if (range != null) {
+                range.addTo(addStream(source.name(), parts));
+            }
+        }
+        seenVersion = streams.version();
+        return reply(parts, result);
+    }
+
+    private @Nullable MessageRange rangeOf(final Source source) {
+        final StreamTree tree = streams.tree();
+        if (!isSettled && source.start() != Start.AFTER_ID) {
+            // In an empty stream, + waits for any message, whatever the last ID is.
+            source.after()
+                    .set(source.start() == Start.AFTER_LAST ? streams.row().lastId() : MessageRange.LOWEST);
+        }
+        if (!tree.hasAfter(source.after())) {
+            return null;
+        }
+        if (source.start() == Start.AT_LAST) {
+            return new MessageRange(tree.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, 1, true);
+        }
+        final StreamId from = source.after().copy();
+        from.increment();
+        return new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, count > 0 ? count : Long.MAX_VALUE, false);
+    }
+
+    @Override
+    public void onDecided(final boolean isCommitted) {
+        isSettled |= isCommitted;
+        seenVersion = isCommitted ? seenVersion : NO_VERSION;
+    }
+}

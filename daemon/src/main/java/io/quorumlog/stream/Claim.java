@@ -1,0 +1,119 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+
+/** What XCLAIM and XAUTOCLAIM share: giving the selected group's idle messages to the selected consumer, and dropping deleted ones. */
+public final class Claim {
+
+    private enum Action {
+        NONE,
+        DROP,
+        ASSIGN
+    }
+
+    // The arguments.
+    public final IdList candidates = new IdList();
+    public final StreamId lastId = new StreamId();
+    public long minIdleMs;
+    public long timeMs;
+    public long deliveries = -1;
+    public boolean isForced;
+    public boolean isJustId;
+
+    // The results.
+    public final IdList claimed = new IdList();
+    public final IdList dropped = new IdList();
+    public int examined;
+
+    private final Streams streams;
+    private final Groups groups;
+    private final GroupWriter writer;
+    private boolean hasChanged;
+
+    public Claim(final Streams streams) {
+        this.streams = streams;
+        groups = streams.groups();
+        writer = groups.writer();
+        timeMs = groups.nowMs();
+    }
+
+    public boolean isIdle(final long deliveredMs) {
+        return groups.idleMs(deliveredMs) >= minIdleMs;
+    }
+
+    /**
+     * Examines the candidates in order, until {@code most} have changed or the batch is full, or too many nodes are read.
+     *
+     * @param countsDropped whether dropped messages count towards {@code most}
+     * @return false if Raft accepts nothing now; it has then changed nothing
+     */
+    public boolean run(final int most, final boolean countsDropped) {
+        if (lastId.compare(groups.row().lastId()) > 0) {
+            if (!reserve()) {
+                return false;
+            }
+            writer.moveTo(lastId, groups.row().entriesRead());
+        }
+        final StreamTree tree = streams.tree();
+        streams.reader().beginChange();
+        for (;
+                examined < candidates.size() && claimed.size() + (countsDropped ? dropped.size() : 0) < most;
+                examined++) {
+            if (!streams.reader().mayExtendChange()) {
+                break; // The prefetched nodes did not fit the cache.
+            }
+            final StreamId id = candidates.get(examined);
+            final Action action = decide(id, tree);
+            if (action != Action.NONE && !reserve()) {
+                return false;
+            }
+            if (action != Action.NONE && !apply(action, id)) {
+                break;
+            }
+        }
+        if (hasChanged) {
+            writer.store();
+        }
+        return true;
+    }
+
+    public boolean hasChanged() {
+        return hasChanged;
+    }
+
+    private boolean reserve() {
+        hasChanged = hasChanged || writer.reserve(GroupWriter.changeBytes(candidates.size() - examined));
+        return hasChanged;
+    }
+
+    private Action decide(final StreamId id, final StreamTree tree) {
+        if (!writer.isPending(id)) {
+            return isForced && tree.contains(id) ? Action.ASSIGN : Action.NONE;
+        }
+        if (!tree.contains(id)) {
+            return Action.DROP;
+        }
+        return isIdle(writer.deliveredMs()) ? Action.ASSIGN : Action.NONE;
+    }
+
+    /** Returns false if the batch is full. */
+    private boolean apply(final Action action, final StreamId id) {
+        if (!writer.mayAssign()) {
+            return false;
+        }
+        if (action == Action.DROP) {
+            writer.acknowledge(id);
+            dropped.add(id);
+            return true;
+        }
+        final long before = writer.isPending(id) ? writer.deliveries() : 1;
+        writer.activateConsumer(groups.nowMs());
+        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : before + (isJustId ? 0 : 1));
+        claimed.add(id);
+        return true;
+    }
+}

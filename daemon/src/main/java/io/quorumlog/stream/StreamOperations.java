@@ -1,0 +1,235 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.IdCursor;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whole changes to the {@linkplain Streams#select selected} stream and group, on the leader. Each is atomic. If Raft accepts
+ * nothing now, it changes nothing, and returns false or {@link #NOT_ACCEPTED}. The caller ends the batch. Does not allocate.
+ */
+public final class StreamOperations {
+    public static final int NOT_ACCEPTED = -1;
+
+    /** The parts of a new message that only its command knows. */
+    public interface NewMessage {
+        void writeFields(MutableDirectBuffer message, int offset);
+
+        /** How many of the oldest messages must be removed, once this one is added. */
+        long excess(Streams streams);
+    }
+
+    private final Streams streams;
+    private final StreamWriter writer;
+    private final Groups groups;
+    private final GroupWriter groupWriter;
+
+    StreamOperations(final Streams streams) {
+        this.streams = streams;
+        writer = streams.writer();
+        groups = streams.groups();
+        groupWriter = groups.writer();
+    }
+
+    /** Adds a message of this length, with an ID above the last one. May create the stream. */
+    public boolean add(
+            final StreamId id, final int length, final NewMessage message, final @Nullable DirectBuffer idempotentId) {
+        if (!writer.reserveAdd(length, idempotentId == null ? 0 : IdmpRows.EFFECT_BYTES)) {
+            return false;
+        }
+        message.writeFields(writer.message(), writer.fieldsOffset());
+        writer.add(id, length);
+        writer.trim(message.excess(streams));
+        writer.store();
+        if (idempotentId != null) {
+            streams.idmp().remember(idempotentId, id, streams.nowMs());
+        }
+        return true;
+    }
+
+    /** Removes the oldest messages. */
+    public boolean trim(final long count) {
+        if (!writer.reserveChange()) {
+            return false;
+        }
+        writer.trim(count);
+        writer.store();
+        return true;
+    }
+
+    public boolean setIds(final StreamId lastId, final StreamId maxDeletedId, final long entriesAdded) {
+        if (!writer.reserveChange()) {
+            return false;
+        }
+        writer.setIds(lastId, maxDeletedId, entriesAdded);
+        writer.store();
+        return true;
+    }
+
+    /** 0 means never. A time that is not in the future deletes the stream. */
+    public boolean expireAt(final long timeMs) {
+        if (!writer.reserveChange()) {
+            return false;
+        }
+        if (timeMs != 0 && timeMs <= streams.nowMs()) {
+            writer.delete();
+        } else {
+            writer.expireAt(timeMs);
+            writer.store();
+        }
+        return true;
+    }
+
+    public boolean configureIdempotentIds(final int seconds, final int maxIds) {
+        if (!writer.reserve(IdmpRows.EFFECT_BYTES)) {
+            return false;
+        }
+        streams.idmp().configure(seconds, maxIds);
+        streams.watches().onChange();
+        return true;
+    }
+
+    /** Returns how many of the messages existed. */
+    public int deleteMessages(final IdList ids) {
+        int count = 0;
+        for (int i = 0; i < ids.size(); i++) {
+            final StreamId id = ids.get(i);
+            final StreamTree tree = streams.tree();
+            final long rank = tree.rankFrom(id);
+            if (rank < tree.rankAfter(id)) {
+                if (count++ == 0 && !writer.reserveRemove(ids.size() - i)) {
+                    return NOT_ACCEPTED;
+                }
+                writer.remove(rank, id);
+            }
+        }
+        if (count > 0) {
+            writer.store();
+        }
+        return count;
+    }
+
+    /** Returns how many of the streams existed. */
+    public int deleteStreams(final List<DirectBuffer> names) {
+        int bytes = 0;
+        for (final DirectBuffer name : names) {
+            bytes += streams.select(name, 0, name.capacity()) ? writer.deleteBytes() : 0;
+        }
+        if (bytes > 0 && !writer.reserve(bytes)) {
+            return NOT_ACCEPTED;
+        }
+        int count = 0;
+        for (final DirectBuffer name : names) {
+            if (streams.find(name, 0, name.capacity())) {
+                writer.delete();
+                count++;
+            }
+        }
+        return count;
+    }
+
+    // Groups.
+
+    public boolean createGroup(
+            final DirectBuffer name, final boolean createsStream, final StreamId lastId, final long entriesRead) {
+        if (!groupWriter.reserve(GroupWriter.createBytes())) {
+            return false;
+        }
+        if (createsStream) {
+            groupWriter.createStream();
+            writer.store();
+        }
+        groupWriter.create(name, 0, name.capacity());
+        groupWriter.moveTo(lastId, entriesRead);
+        groupWriter.store();
+        return true;
+    }
+
+    public boolean moveGroup(final StreamId lastId, final long entriesRead) {
+        if (!groupWriter.reserve(GroupWriter.changeBytes(0))) {
+            return false;
+        }
+        groupWriter.moveTo(lastId, entriesRead);
+        groupWriter.store();
+        return true;
+    }
+
+    public boolean destroyGroup() {
+        if (!groupWriter.reserve(GroupWriter.changeBytes(0))) {
+            return false;
+        }
+        groupWriter.destroy();
+        return true;
+    }
+
+    /** Deletes the selected consumer's pending messages, as many as fit a batch, and the consumer once it has none. */
+    public boolean deleteConsumer() {
+        if (!groupWriter.reserve(
+                GroupWriter.deleteConsumerBytes(groups.consumer().pending()))) {
+            return false;
+        }
+        groupWriter.deleteConsumer();
+        groupWriter.store();
+        return true;
+    }
+
+    /** Takes as many IDs as fit a batch and an iteration. Returns how many of them were pending. */
+    public int acknowledge(final IdCursor ids) {
+        int count = 0;
+        while (ids.remaining() > 0 && groupWriter.maySearch() && (count == 0 || groupWriter.mayAcknowledge())) {
+            final StreamId id = ids.id();
+            if (groupWriter.isPending(id)) {
+                if (count++ == 0 && !groupWriter.reserve(GroupWriter.acknowledgeBytes(ids.remaining() + 1L))) {
+                    return NOT_ACCEPTED;
+                }
+                groupWriter.acknowledge(id);
+            }
+        }
+        if (count > 0) {
+            groupWriter.store();
+        }
+        return count;
+    }
+
+    /**
+     * Records the selected consumer as seen, which creates it if necessary, and gives it new messages. Returns their number.
+     *
+     * @param most from 0 to the group's lag
+     * @param isTracked whether they become pending
+     */
+    public int deliver(final int most, final boolean isTracked) {
+        if (!groupWriter.reserve(GroupWriter.changeBytes(isTracked ? most : 0))) {
+            return NOT_ACCEPTED;
+        }
+        groupWriter.activateConsumer(groups.nowMs());
+        final int count =
+                most == 0 ? 0 : groupWriter.deliver(streams.tree(), streams.reader(), most, isTracked, groups.nowMs());
+        groupWriter.store();
+        return count;
+    }
+
+    /** Like {@link #deliver}, for the first of the consumer's pending messages. */
+    public int redeliver(final IdList ids, final int most) {
+        if (!groupWriter.reserve(GroupWriter.changeBytes(most))) {
+            return NOT_ACCEPTED;
+        }
+        groupWriter.activateConsumer(groups.nowMs());
+        final StreamTree tree = streams.tree();
+        int done = 0;
+        for (; done < most && streams.reader().mayExtendChange() && groupWriter.mayAssign(); done++) {
+            final StreamId id = ids.get(done);
+            if (tree.contains(id) && groupWriter.isPending(id)) {
+                groupWriter.assign(id, groups.nowMs(), groupWriter.deliveries() + 1);
+            }
+        }
+        groupWriter.store();
+        return done;
+    }
+}

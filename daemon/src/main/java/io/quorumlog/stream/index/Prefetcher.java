@@ -1,0 +1,26 @@
+package io.quorumlog.stream.index;
+
+import io.quorumlog.table.WorkBudget;
+
+/**
+ * Reads the index nodes for many IDs, as many per iteration as the budget allows. The command then finds them in a cache, and
+ * runs in one step. It keeps no results, so no change in between can make it wrong, and it always ends.
+ */
+public final class Prefetcher {
+    private int done;
+
+    public void reset() {
+        done = 0;
+    }
+
+    /** Continues with the same IDs. Returns false if the rest must wait for the next iteration. */
+    public boolean load(final IdList ids, final StreamTree tree, final WorkBudget work) {
+        while (done < ids.size()) {
+            tree.contains(ids.get(done++));
+            if (!work.mayRead()) {
+                return false; // Also after the last ID, because the request may have further streams.
+            }
+        }
+        return true;
+    }
+}
