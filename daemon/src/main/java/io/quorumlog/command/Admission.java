@@ -26,7 +26,6 @@ public final class Admission {
     }
 
     private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {
-        final ReplicatedLog log = context.log();
         final Outcome turn = context.replyTurn();
         if (turn != Outcome.TAKEN) {
             return turn;
@@ -34,47 +33,49 @@ public final class Admission {
         if (!context.isFresh()) {
             return awaitFresh(context);
         }
-        return log.level() < command.level()
+        return context.consensus().level() < command.level()
                 ? levelTooLow(command, command.level(), context)
                 : resources(command, command.level(), context);
     }
 
     private static Outcome awaitFresh(final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Consensus consensus = context.consensus();
         final RequestState request = context.request();
         if (request.freshRead == 0) {
-            request.freshRead = log.requestFreshRead();
-            request.freshDeadlineNs = log.nowNs() + log.uncertainAfterNs();
+            request.freshRead = consensus.requestFreshRead();
+            request.freshDeadlineNs = consensus.nowNs() + consensus.uncertainAfterNs();
         }
-        if (request.freshRead != ReplicatedLog.NOT_LEADER && log.nowNs() < request.freshDeadlineNs) {
+        if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < request.freshDeadlineNs) {
             return Outcome.AFTER_FRESH_READ;
         }
-        return log.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
+        return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
     }
 
     /** Admits a request that needs the leader and a feature level. That of a transaction depends on its commands. */
     public static @Nullable Outcome leader(final Command command, final int level, final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Consensus consensus = context.consensus();
         final RequestState request = context.request();
-        if (!log.isLeader() || log.term() != request.term) {
+        if (!consensus.isLeader() || consensus.term() != request.term) {
             if (request.changedParts() > 0) {
                 return context.fail(Errors.UNCERTAIN);
             }
             request.restart(); // Earlier parts may have found nothing because of entries that were replaced since.
-            request.term = log.term();
+            request.term = consensus.term();
         }
         if (context.pending().isFull()) {
             return Outcome.AFTER_FREE_SLOT;
         }
-        if (!log.isLeader()) {
-            if (command.is(CommandFlag.BLOCKS_IN_ELECTION) && context.isLibrary() && log.reachableLeaderId() == 0) {
+        if (!consensus.isLeader()) {
+            if (command.is(CommandFlag.BLOCKS_IN_ELECTION)
+                    && context.isLibrary()
+                    && consensus.reachableLeaderId() == 0) {
                 return null;
             }
             return level >= Level.STREAMS ? context.redirectAfterElection() : context.redirect();
         }
         // A membership change waits for the commit of its level by itself.
-        final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? log.nextLevel() : log.level()) < level;
-        if ((isLevelTooLow || command.is(CommandFlag.CONTROL)) && !log.knowsWhatIsCommitted()) {
+        final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? consensus.nextLevel() : consensus.level()) < level;
+        if ((isLevelTooLow || command.is(CommandFlag.CONTROL)) && !consensus.knowsWhatIsCommitted()) {
             return Outcome.AFTER_FIRST_COMMIT;
         }
         return isLevelTooLow ? levelTooLow(command, level, context) : resources(command, level, context);
@@ -84,7 +85,7 @@ public final class Admission {
     private static @Nullable Outcome resources(final Command command, final int level, final CommandContext context) {
         if (level == Level.WRITERS
                 && command != Command.MULTI
-                && !context.log().writers().isReady()) {
+                && !context.writers().isReady()) {
             return Outcome.POLL;
         }
         if (level < Level.STREAMS) {
@@ -99,11 +100,11 @@ public final class Admission {
     /** Whether the command needs space on a disk that is full, but not for long enough to refuse it. */
     public static boolean awaitsDisk(final Command command, final CommandContext context) {
         final long fullNs =
-                command.is(CommandFlag.NEEDS_DISK_SPACE) ? context.log().diskFullForNs() : -1;
+                command.is(CommandFlag.NEEDS_DISK_SPACE) ? context.consensus().diskFullForNs() : -1;
         return fullNs >= 0 && fullNs < DISK_WAIT_NS;
     }
 
     private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {
-        return context.fail(LevelMessages.tooLow(context.log().status(), command.name(), level));
+        return context.fail(LevelMessages.tooLow(context.admin().status(), command.name(), level));
     }
 }

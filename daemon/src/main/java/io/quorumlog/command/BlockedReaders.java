@@ -40,7 +40,7 @@ public final class BlockedReaders {
 
     private record Place(long hash, String queue) {}
 
-    private final ReplicatedLog log;
+    private final Ports ports;
     private final Long2ObjectHashMap<Stream> streams = new Long2ObjectHashMap<>();
     private final List<Stream> changed = new ArrayList<>();
     private final Set<Reader> parked = new LinkedHashSet<>();
@@ -66,8 +66,8 @@ public final class BlockedReaders {
     private int seenLeaderId;
     private int seenReachableLeaderId;
 
-    BlockedReaders(final ReplicatedLog log) {
-        this.log = log;
+    BlockedReaders(final Ports ports) {
+        this.ports = ports;
     }
 
     /** One command's place in the queues of its streams. */
@@ -91,7 +91,7 @@ public final class BlockedReaders {
                 return;
             }
             if (parked.isEmpty()) {
-                log.streams().listen(changes);
+                ports.streams().listen(changes);
                 noteLeader();
             }
             isParked = true;
@@ -118,7 +118,7 @@ public final class BlockedReaders {
             due.remove(this);
             places.forEach(this::leave);
             if (parked.isEmpty()) {
-                log.streams().listen(null);
+                ports.streams().listen(null);
                 changed.clear();
                 areAllDue = false;
             }
@@ -189,11 +189,11 @@ public final class BlockedReaders {
     }
 
     private boolean mayWake(final int woken) {
-        if (!log.streams().work().mayStart()) {
+        if (!ports.streams().work().mayStart()) {
             return woken == 0;
         }
         return woken < LEAST_WAKES
-                || (woken < MOST_WAKES && log.streams().work().mayRead());
+                || (woken < MOST_WAKES && ports.streams().work().mayRead());
     }
 
     private void collectDue() {
@@ -209,7 +209,8 @@ public final class BlockedReaders {
                     .forEach((name, queue) -> due.addAll(name.equals(PLAIN) ? queue : Set.of(first(queue))));
         }
         changed.clear();
-        while (!timers.isEmpty() && timers.first().deadlineNs <= log.nowNs()) {
+        while (!timers.isEmpty()
+                && timers.first().deadlineNs <= ports.consensus().nowNs()) {
             due.add(timers.pollFirst());
         }
     }
@@ -219,15 +220,15 @@ public final class BlockedReaders {
     }
 
     private boolean hasLeaderChanged() {
-        return log.term() != seenTerm
-                || log.leaderId() != seenLeaderId
-                || log.reachableLeaderId() != seenReachableLeaderId;
+        return ports.consensus().term() != seenTerm
+                || ports.consensus().leaderId() != seenLeaderId
+                || ports.consensus().reachableLeaderId() != seenReachableLeaderId;
     }
 
     private void noteLeader() {
-        seenTerm = log.term();
-        seenLeaderId = log.leaderId();
-        seenReachableLeaderId = log.reachableLeaderId();
+        seenTerm = ports.consensus().term();
+        seenLeaderId = ports.consensus().leaderId();
+        seenReachableLeaderId = ports.consensus().reachableLeaderId();
     }
 
     /** When {@link #onIteration} must be called at the latest; {@link Long#MAX_VALUE} for never. */
@@ -236,7 +237,7 @@ public final class BlockedReaders {
             return Long.MAX_VALUE;
         }
         if (!due.isEmpty() || !changed.isEmpty() || areAllDue || hasLeaderChanged()) {
-            return log.nowNs();
+            return ports.consensus().nowNs();
         }
         return timers.isEmpty() ? Long.MAX_VALUE : timers.first().deadlineNs;
     }

@@ -4,6 +4,8 @@ import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** One connection as its command handlers see it. One thread. */
 public final class CommandContext {
     private final NodeContext node;
-    private final ReplicatedLog log;
+    private final Ports ports;
     private final long connectionId;
     private final AuthState auth;
     private final ReplyOutput output;
@@ -44,7 +46,7 @@ public final class CommandContext {
             final ReplyOutput output,
             final int maxPendingReplies) {
         this.node = node;
-        this.log = node.log();
+        this.ports = node.ports();
         this.connectionId = connectionId;
         this.auth = auth;
         this.output = output;
@@ -56,12 +58,28 @@ public final class CommandContext {
         return node;
     }
 
-    public ReplicatedLog log() {
-        return log;
+    public Consensus consensus() {
+        return ports.consensus();
+    }
+
+    public Admin admin() {
+        return ports.admin();
+    }
+
+    public LogView log() {
+        return ports.log();
+    }
+
+    public Proposer proposer() {
+        return ports.proposer();
+    }
+
+    public Writers writers() {
+        return ports.writers();
     }
 
     public Streams streams() {
-        return log.streams();
+        return ports.streams();
     }
 
     public long connectionId() {
@@ -139,12 +157,12 @@ public final class CommandContext {
 
     /** The same, but first waits for an election, because frameworks may stop for good at an error. */
     Outcome redirectAfterElection() {
-        if (log.reachableLeaderId() == 0 && log.nowNs() >= waitsAgainNs) {
-            if (log.nowNs() < leaderDeadlineNs()) {
+        if (ports.consensus().reachableLeaderId() == 0 && ports.consensus().nowNs() >= waitsAgainNs) {
+            if (ports.consensus().nowNs() < leaderDeadlineNs()) {
                 return Outcome.AFTER_ELECTION;
             }
             // The rest of a pipeline must not wait as long again for each request.
-            waitsAgainNs = log.nowNs() + log.uncertainAfterNs();
+            waitsAgainNs = ports.consensus().nowNs() + ports.consensus().uncertainAfterNs();
         }
         return redirect();
     }
@@ -158,7 +176,7 @@ public final class CommandContext {
 
     /** Logs an administrative command with its user and address. */
     public void audit(final String command) {
-        log.onAudit(command, auth.user(), auth.address());
+        ports.admin().onAudit(command, auth.user(), auth.address());
     }
 
     // Commands that take time.
@@ -203,7 +221,7 @@ public final class CommandContext {
 
     /** When the current request was first seen. Its timeouts count from then, even if it had to wait for its turn. */
     public long arrivedNs() {
-        return request.isRetry ? request.firstSeenNs : log.nowNs();
+        return request.isRetry ? request.firstSeenNs : ports.consensus().nowNs();
     }
 
     /** To be called after each attempt to run a request. */
@@ -213,19 +231,19 @@ public final class CommandContext {
             request.restart();
         } else {
             request.firstSeenNs = arrivedNs();
-            request.lastAttemptNs = log.nowNs();
+            request.lastAttemptNs = ports.consensus().nowNs();
         }
         request.isRetry = !isTaken;
     }
 
     /** Whether this node has all entries that were committed anywhere before the current request. */
     boolean isFresh() {
-        return request.freshRead > 0 && log.freshRead() >= request.freshRead;
+        return request.freshRead > 0 && ports.consensus().freshRead() >= request.freshRead;
     }
 
     /** Until when the current request may wait for an election. */
     public long leaderDeadlineNs() {
-        return arrivedNs() + log.uncertainAfterNs();
+        return arrivedNs() + ports.consensus().uncertainAfterNs();
     }
 
     // Connection state.
@@ -259,7 +277,7 @@ public final class CommandContext {
 
     /** Whether a writer's append must wait for the replies to requests of an earlier term. */
     public boolean mayHaveLostRequests() {
-        return writerOrder.mustWait(log.term(), pending);
+        return writerOrder.mustWait(ports.consensus().term(), pending);
     }
 
     /** Whether the connection is between MULTI and EXEC. */

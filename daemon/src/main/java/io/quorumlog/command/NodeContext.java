@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the commands of all connections share. One thread. */
 public final class NodeContext {
-    private final ReplicatedLog log;
+    private final Ports ports;
     private final long transferTimeoutNs;
     private final LostTerms lostTerms = new LostTerms();
     private final Result result = new Result();
@@ -24,24 +24,24 @@ public final class NodeContext {
     private final BlockedReaders blockedReaders;
     private @Nullable String lastLeaderAddress;
 
-    public NodeContext(final ReplicatedLog log, final long transferTimeoutNs) {
-        this.log = log;
+    public NodeContext(final Ports ports, final long transferTimeoutNs) {
+        this.ports = ports;
         this.transferTimeoutNs = transferTimeoutNs;
-        blockedReaders = new BlockedReaders(log);
+        blockedReaders = new BlockedReaders(ports);
     }
 
-    public ReplicatedLog log() {
-        return log;
+    public Ports ports() {
+        return ports;
     }
 
     /** The error that sends a client to the leader. Nothing was appended, so the request may be repeated. */
     public String notLeader() {
-        if (log.isLeader()) {
+        if (ports.consensus().isLeader()) {
             // NOTLEADER would be untrue, and would send the client away from the right node.
             return "NOLEADER this node lost and regained leadership; nothing was appended, so try again";
         }
-        final int leaderId = log.leaderId();
-        final String address = leaderId == 0 ? null : log.clientAddress(leaderId);
+        final int leaderId = ports.consensus().leaderId();
+        final String address = leaderId == 0 ? null : ports.consensus().clientAddress(leaderId);
         return address == null
                 ? "NOLEADER no leader is currently known; try again shortly"
                 : "NOTLEADER " + leaderId + " " + address;
@@ -108,7 +108,7 @@ public final class NodeContext {
     /** Notes the current leader; 0 if there is none. Its address is kept, because the member may be removed. */
     public void onLeader(final int leaderId) {
         if (leaderId != 0) {
-            lastLeaderAddress = log.clientAddress(leaderId);
+            lastLeaderAddress = ports.consensus().clientAddress(leaderId);
         }
     }
 }

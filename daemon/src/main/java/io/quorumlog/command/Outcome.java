@@ -27,17 +27,19 @@ public enum Outcome {
 
     /** Whether the next request may run now. */
     public boolean allowsNext(final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Consensus consensus = context.consensus();
         return switch (this) {
             case TAKEN -> true;
             case AFTER_EARLIER_REPLIES -> context.pending().isEmpty();
             case AFTER_FREE_SLOT -> !context.pending().isFull();
             case AFTER_OUTPUT_DRAINS -> !context.output().isOverfull();
-            case AFTER_APPENDS_RESUME -> log.acceptsAppends() || !log.isLeader();
-            case AFTER_FIRST_COMMIT -> (log.acceptsAppends() && log.knowsWhatIsCommitted()) || !log.isLeader();
-            case AFTER_ELECTION -> log.reachableLeaderId() != 0 || log.nowNs() >= context.leaderDeadlineNs();
-            case YIELD, POLL -> log.nowNs() >= deadlineNs(context);
-            case AFTER_FRESH_READ -> context.isFresh() || log.nowNs() >= deadlineNs(context);
+            case AFTER_APPENDS_RESUME -> consensus.acceptsAppends() || !consensus.isLeader();
+            case AFTER_FIRST_COMMIT ->
+                (consensus.acceptsAppends() && consensus.knowsWhatIsCommitted()) || !consensus.isLeader();
+            case AFTER_ELECTION ->
+                consensus.reachableLeaderId() != 0 || consensus.nowNs() >= context.leaderDeadlineNs();
+            case YIELD, POLL -> consensus.nowNs() >= deadlineNs(context);
+            case AFTER_FRESH_READ -> context.isFresh() || consensus.nowNs() >= deadlineNs(context);
         };
     }
 

@@ -39,7 +39,8 @@ public final class PendingReplies {
 
     private final int maxCapacity;
     private final ReplySlots slots;
-    private final ReplicatedLog log;
+    private final Consensus consensus;
+    private final LogView log;
     private Completion[] completions = NO_COMPLETIONS;
     private long[] values = NO_VALUES; // A slot's values are adjacent, so that they share a cache line.
     private int width = PLAIN_WIDTH; // values per slot; grows with the first slot that has details
@@ -51,7 +52,8 @@ public final class PendingReplies {
     PendingReplies(final int maxCapacity, final NodeContext node) {
         this.maxCapacity = maxCapacity;
         slots = node.slots();
-        log = node.log();
+        consensus = node.ports().consensus();
+        log = node.ports().log();
     }
 
     public boolean isEmpty() {
@@ -94,7 +96,7 @@ public final class PendingReplies {
         final long number = switch (await) {
             case NOTHING, EARLIER_ENTRY -> earlierIndex;
             case OWN_ENTRY, LAST_OF_SEVERAL_ENTRIES -> log.lastIndex();
-            case CONFIRMATION, READ_BARRIER -> log.requestRead();
+            case CONFIRMATION, READ_BARRIER -> consensus.requestRead();
         };
         final long last = await == Await.READ_BARRIER ? log.lastIndex() : second;
         if (tail - head == completions.length) {
@@ -106,7 +108,7 @@ public final class PendingReplies {
         final int slot = slot(tail++);
         completions[slot] = completion;
         values[slot * width + NUMBER] = number | (long) await.ordinal() << AWAIT_SHIFT;
-        values[slot * width + TERM] = log.term();
+        values[slot * width + TERM] = consensus.term();
         if (width == DETAILED_WIDTH) {
             values[slot * width + FIRST_DETAIL] = first;
             values[slot * width + SECOND_DETAIL] = last;
@@ -172,12 +174,14 @@ public final class PendingReplies {
         if (!isInLeadersTerm()) {
             return Fate.REPLACED;
         }
-        return (read == 0 || log.confirmedRead() >= read) && log.commitIndex() >= index ? Fate.COMMITTED : Fate.OPEN;
+        return (read == 0 || consensus.confirmedRead() >= read) && log.commitIndex() >= index
+                ? Fate.COMMITTED
+                : Fate.OPEN;
     }
 
     /** Whether this node still leads the term in which it accepted the request. */
     private boolean isInLeadersTerm() {
-        return log.isLeader() && log.term() == term();
+        return consensus.isLeader() && consensus.term() == term();
     }
 
     /**
@@ -201,8 +205,8 @@ public final class PendingReplies {
         if (isInLeadersTerm()) {
             return Fate.OPEN;
         }
-        final long nowNs = log.nowNs();
-        final long uncertainAtNs = context.node().lostTerms().sinceNs(term(), nowNs) + log.uncertainAfterNs();
+        final long nowNs = consensus.nowNs();
+        final long uncertainAtNs = context.node().lostTerms().sinceNs(term(), nowNs) + consensus.uncertainAfterNs();
         if (nowNs < uncertainAtNs) {
             deadlineNs = uncertainAtNs;
             return Fate.OPEN;

@@ -25,7 +25,7 @@ public final class WatchedKeys {
     }
 
     /** Watches the selected stream, on a leader. Returns the error if that breaks a limit. */
-    public @Nullable String add(final byte[] name, final ReplicatedLog log) {
+    public @Nullable String add(final byte[] name, final Ports ports) {
         final ByteBuffer key = ByteBuffer.wrap(name);
         if (watches.containsKey(key)) {
             return null;
@@ -38,8 +38,8 @@ public final class WatchedKeys {
             return "OOM too many keys are being watched; try again, or watch fewer keys";
         }
         heldBytes = bytes;
-        term = watches.isEmpty() ? log.term() : term;
-        watches.put(key, log.streams().watches().begin());
+        term = watches.isEmpty() ? ports.consensus().term() : term;
+        watches.put(key, ports.streams().watches().begin());
         return null;
     }
 
@@ -54,12 +54,13 @@ public final class WatchedKeys {
     }
 
     /** Only for a leader whose table is ready. It can't tell what other leaders have done and undone in between. */
-    public boolean hasChanged(final ReplicatedLog log) {
+    public boolean hasChanged(final Ports ports) {
         if (watches.isEmpty() || wasRefused) {
             return wasRefused;
         }
-        final Streams streams = log.streams();
-        return log.term() != term || watches.values().stream().anyMatch(watch -> watch.hasChanged(streams));
+        final Streams streams = ports.streams();
+        return ports.consensus().term() != term
+                || watches.values().stream().anyMatch(watch -> watch.hasChanged(streams));
     }
 
     public void clear() {

@@ -9,6 +9,8 @@ import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.Admin;
+import io.quorumlog.command.Ports;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
@@ -61,7 +63,8 @@ public final class Replica implements ReplicaPort {
     private final MemberEvents events;
     private final Raft raft;
     private final ReplicaEnvironment surroundings;
-    private final ReplicaCommands commands;
+    private final ReplicaConsensus consensus;
+    private final Admin admin;
     private final Sessions sessions;
     private final ReplicaMetrics measures;
     private final PeerSettings peers;
@@ -171,25 +174,24 @@ public final class Replica implements ReplicaPort {
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
-        commands = new ReplicaCommands(
-                config,
-                log,
+        consensus = new ReplicaConsensus(
+                config, log, raft, trace, surroundings, retention, proposer, freshReads, directory);
+        consensus.time(nowNs);
+        admin = new ReplicaAdmin(
+                config.memberId(),
                 raft,
-                trace,
+                consensus,
                 surroundings,
                 events.recent(),
                 levels,
                 retention,
                 status,
                 proposer,
-                writers,
                 streams,
-                freshReads,
-                directory,
-                membershipChanges,
-                nowNs);
+                membershipChanges);
         sessions = new Sessions(
-                commands, new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
+                new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
+                new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
         final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
@@ -237,7 +239,7 @@ public final class Replica implements ReplicaPort {
         nowNs = now;
 
         raft.time(now, wallClockMs);
-        commands.time(now);
+        consensus.time(now);
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
         sessions.setPolicy(surroundings.accessPolicy());
     }
@@ -415,7 +417,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public ReplicaFigures figures() {
-        return measures.stats(commands.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions);
+        return measures.stats(admin.status(), catchUp.isCaughtUp(raft, nowNs), trims.totals(), sessions);
     }
 
     @Override

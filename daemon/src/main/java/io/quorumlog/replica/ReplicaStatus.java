@@ -3,7 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
@@ -70,7 +70,7 @@ final class ReplicaStatus {
     }
 
     /** @param node the same member, as its clients see it */
-    NodeStatus of(final ReplicatedLog node) {
+    NodeStatus of(final Consensus node, final Streams streams) {
         final int leader = directory.members().contains(raft.leaderId()) ? raft.leaderId() : Raft.NONE;
         final long nowNs = node.nowNs();
         return new NodeStatus(
@@ -91,10 +91,10 @@ final class ReplicaStatus {
                 log.lastIndex(),
                 raft.durableIndex(),
                 raft.commitIndex(),
-                node.committedClientIndex(),
+                log.lastClientIndexAtMost(raft.commitIndex()),
                 log.bytes(),
                 retained(nowNs),
-                table(node.streams()),
+                table(streams),
                 surroundings.clientConnections(),
                 sessions.appendsTotal(),
                 sessions.readsTotal(),
@@ -105,7 +105,7 @@ final class ReplicaStatus {
     }
 
     /**
-     * See {@link ReplicatedLog#firstTimestampMs}. Clients of all kinds ask for STATUS, and none of them means to read that
+     * See {@link Admin#firstTimestampMs}. Clients of all kinds ask for STATUS, and none of them means to read that
      * entry. So a damaged one does no harm here.
      */
     long firstTimestampMs() {

@@ -126,7 +126,7 @@ final class Retention {
                 && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
     }
 
-    /** See {@link io.quorumlog.command.ReplicatedLog#diskFullForNs}. To be asked only for an XADD. */
+    /** See {@link io.quorumlog.command.Consensus#diskFullForNs}. To be asked only for an XADD. */
     long diskFullForNs(final long nowNs) {
         isMessageBlocked |= isFullForStreams;
         return isFullForStreams ? nowNs - hadSpaceNs : -1;

@@ -108,7 +108,7 @@ final class CommandDispatcher {
         final Outcome refusal = Admission.check(command, route, context);
         if (refusal != null) {
             if (refusal == Outcome.TAKEN) {
-                handler.onNotAdmitted(!context.log().isLeader(), context);
+                handler.onNotAdmitted(!context.consensus().isLeader(), context);
             }
             return refusal;
         }

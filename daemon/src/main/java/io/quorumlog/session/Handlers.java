@@ -110,7 +110,7 @@ final class Handlers {
             case PERSIST -> ExpiryCommands::persist;
             case WATCH -> new KeyCommands.Watch();
             case UNWATCH -> KeyCommands::unwatch;
-            case WAIT, WAITAOF -> new WaitCommand(connection.log().flushedIndex() >= 0);
+            case WAIT, WAITAOF -> new WaitCommand(connection.consensus().flushedIndex() >= 0);
             case TRIM, LEVEL -> new ControlCommands();
             case TRANSFER -> new TransferCommand.Start();
             case ADD, REMOVE, REPLACE -> new MembershipCommand.Start();

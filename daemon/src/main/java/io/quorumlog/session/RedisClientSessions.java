@@ -1,6 +1,6 @@
 package io.quorumlog.session;
 
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Ports;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class RedisClientSessions {
     /** Longer than the time in which a member may still name the old leader, and a library then connects. */
     private static final long LATE_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final ReplicatedLog log;
+    private final Ports ports;
     /** In an order that does not depend on addresses in memory. */
     private final Set<ClientSession> all = new LinkedHashSet<>();
 
@@ -27,8 +27,8 @@ final class RedisClientSessions {
     private boolean hasClosed;
     private long closedNs;
 
-    RedisClientSessions(final ReplicatedLog log) {
-        this.log = log;
+    RedisClientSessions(final Ports ports) {
+        this.ports = ports;
     }
 
     /**
@@ -37,7 +37,7 @@ final class RedisClientSessions {
      */
     boolean add(final ClientSession session) {
         all.add(session);
-        return hasClosed && log.nowNs() - closedNs < LATE_NS;
+        return hasClosed && ports.consensus().nowNs() - closedNs < LATE_NS;
     }
 
     void remove(final ClientSession session) {
@@ -50,7 +50,7 @@ final class RedisClientSessions {
 
     /** This node has ceased to lead. */
     void onLeadershipLost() {
-        closeAtNs = log.nowNs() + log.uncertainAfterNs();
+        closeAtNs = ports.consensus().nowNs() + ports.consensus().uncertainAfterNs();
     }
 
     /** When {@link #onProgress} must be called at the latest. */
@@ -63,12 +63,13 @@ final class RedisClientSessions {
         if (closeAtNs == Long.MAX_VALUE) {
             return;
         }
-        if (log.isLeader()) {
+        if (ports.consensus().isLeader()) {
             closeAtNs = Long.MAX_VALUE;
-        } else if (log.reachableLeaderId() != 0 || log.nowNs() >= closeAtNs) {
+        } else if (ports.consensus().reachableLeaderId() != 0
+                || ports.consensus().nowNs() >= closeAtNs) {
             closeAtNs = Long.MAX_VALUE;
             hasClosed = true;
-            closedNs = log.nowNs();
+            closedNs = ports.consensus().nowNs();
             // A copy: a connection that is closed at once leaves the set.
             List.copyOf(all).forEach(ClientSession::onLeadershipLost);
         }

@@ -5,7 +5,7 @@ import io.quorumlog.auth.AuthState;
 import io.quorumlog.auth.ClientInfo;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.NodeContext;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Ports;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.ReplySlots;
 import io.quorumlog.raft.RoleKind;
@@ -22,7 +22,7 @@ import java.util.Set;
 public final class Sessions {
     static final int NOT_WAITING = -1;
 
-    private final ReplicatedLog log;
+    private final Ports ports;
     private final SessionSettings settings;
     private final NodeContext node;
     private final CommandDispatcher dispatcher;
@@ -52,13 +52,13 @@ public final class Sessions {
     private long seenEvent;
 
     /** @param settings the same for all sessions */
-    public Sessions(final ReplicatedLog log, final SessionSettings settings) {
-        this.log = log;
+    public Sessions(final Ports ports, final SessionSettings settings) {
+        this.ports = ports;
         this.settings = settings;
-        this.node = new NodeContext(log, settings.transferTimeoutNs());
+        this.node = new NodeContext(ports, settings.transferTimeoutNs());
         this.dispatcher = new CommandDispatcher(node);
         this.subscribers = new Subscribers(node);
-        this.libraries = new RedisClientSessions(log);
+        this.libraries = new RedisClientSessions(ports);
     }
 
     /** A client has connected. Its connection calls {@link ClientSession#close} in the end. */
@@ -92,7 +92,7 @@ public final class Sessions {
      */
     public void onProgress() {
         visitWaiting();
-        tails.onIteration(log.nowNs());
+        tails.onIteration(ports.consensus().nowNs());
     }
 
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
@@ -106,7 +106,7 @@ public final class Sessions {
     }
 
     private void visitWaiting() {
-        final boolean due = isTextAwaited || log.nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
+        final boolean due = isTextAwaited || ports.consensus().nowNs() >= Math.min(deadlineNs, libraries.deadlineNs());
         final boolean haveMembersChanged = subscribers.haveMembersChanged();
         if (!hasChanged() && !haveMembersChanged && !due) {
             return;
@@ -256,15 +256,15 @@ public final class Sessions {
     }
 
     private boolean hasChanged() {
-        final RoleKind role = log.role();
-        final long term = log.term();
-        final int leaderId = log.leaderId();
-        final long commitIndex = log.commitIndex();
-        final long confirmedRead = log.confirmedRead();
-        final long freshRead = log.freshRead();
-        final boolean acceptsAppends = log.acceptsAppends();
-        final boolean transferring = log.isTransferring();
-        final long event = log.events().last();
+        final RoleKind role = ports.consensus().role();
+        final long term = ports.consensus().term();
+        final int leaderId = ports.consensus().leaderId();
+        final long commitIndex = ports.log().commitIndex();
+        final long confirmedRead = ports.consensus().confirmedRead();
+        final long freshRead = ports.consensus().freshRead();
+        final boolean acceptsAppends = ports.consensus().acceptsAppends();
+        final boolean transferring = ports.admin().isTransferring();
+        final long event = ports.admin().events().last();
         final boolean changed = role != seenRole
                 || term != seenTerm
                 || leaderId != seenLeaderId
@@ -275,7 +275,7 @@ public final class Sessions {
                 || transferring != seenTransferring
                 || event != seenEvent;
         if (seenRole == RoleKind.LEADER && (role != RoleKind.LEADER || term != seenTerm)) {
-            node.lostTerms().sinceNs(seenTerm, log.nowNs());
+            node.lostTerms().sinceNs(seenTerm, ports.consensus().nowNs());
         }
         if (seenRole == RoleKind.LEADER && role != RoleKind.LEADER) {
             libraries.onLeadershipLost();

@@ -1,7 +1,7 @@
 package io.quorumlog.session;
 
 import io.quorumlog.command.NodeContext;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Ports;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.Set;
  */
 final class Subscribers {
     private final NodeContext node;
-    private final ReplicatedLog log;
+    private final Ports ports;
     /** In an order that does not depend on addresses in memory. */
     private final Set<ClientSession> all = new LinkedHashSet<>();
 
@@ -22,7 +22,7 @@ final class Subscribers {
 
     Subscribers(final NodeContext node) {
         this.node = node;
-        this.log = node.log();
+        this.ports = node.ports();
     }
 
     void add(final ClientSession session) {
@@ -39,9 +39,9 @@ final class Subscribers {
 
     /** Whether the leader, the members or their connections have changed since the last call. To be called in each turn. */
     boolean haveMembersChanged() {
-        final int leaderId = log.reachableLeaderId();
-        final long connected = all.isEmpty() ? seenConnected : log.connectedMembers();
-        final int version = log.membersVersion();
+        final int leaderId = ports.consensus().reachableLeaderId();
+        final long connected = all.isEmpty() ? seenConnected : ports.consensus().connectedMembers();
+        final int version = ports.consensus().membersVersion();
         final boolean changed = leaderId != seenLeaderId || connected != seenConnected || version != seenVersion;
         seenLeaderId = leaderId;
         seenConnected = connected;

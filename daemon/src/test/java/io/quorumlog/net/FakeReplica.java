@@ -5,7 +5,10 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Admin;
+import io.quorumlog.command.Consensus;
+import io.quorumlog.command.LogView;
+import io.quorumlog.command.Ports;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
@@ -21,9 +24,6 @@ import io.quorumlog.session.Sessions;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
-import io.quorumlog.stream.Streams;
-import io.quorumlog.table.Proposer;
-import io.quorumlog.writer.Writers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A replica that always leads and commits what is durable, with real sessions over a log in memory. What peers do is
  * noted. The loop's thread, but for {@link #events}.
  */
-final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
+final class FakeReplica implements ReplicaPort, Consensus, LogView, Admin, Flusher {
     final Map<Integer, ProbeResult> probes = new ConcurrentHashMap<>();
     static final long TERM = 7;
 
@@ -78,7 +78,7 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     PeerDirectory directory;
 
     FakeReplica(final int maxEntryBytes) {
-        sessions = new Sessions(this, new SessionSettings(maxEntryBytes, 1_000_000_000L));
+        sessions = new Sessions(ports(), new SessionSettings(maxEntryBytes, 1_000_000_000L));
     }
 
     // The loop's port.
@@ -441,23 +441,8 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     }
 
     @Override
-    public Proposer proposer() {
-        throw new UnsupportedOperationException("batches are tested with a real replica");
-    }
-
-    @Override
-    public Writers writers() {
-        throw new UnsupportedOperationException("writers are tested with a real replica");
-    }
-
-    @Override
     public long diskFullForNs() {
         return -1;
-    }
-
-    @Override
-    public Streams streams() {
-        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -508,5 +493,10 @@ final class FakeReplica implements ReplicaPort, ReplicatedLog, Flusher {
     @Override
     public void onRemoved(final int reporter) {
         events.add("removed by " + reporter);
+    }
+
+    /** There is no table, so commands for writers and streams cannot run. */
+    Ports ports() {
+        return new Ports(this, this, this, null, null, null);
     }
 }

@@ -191,7 +191,7 @@ class ClientSessionAppendTest {
 
     @Test
     void slotsAreBoundedAndInputWaitsForThem() {
-        final Sessions sessions = new Sessions(log, new SessionSettings(100, 64, FakeLog.MS));
+        final Sessions sessions = new Sessions(log.ports(), new SessionSettings(100, 64, FakeLog.MS));
         final FakeClient bounded = new FakeClient(sessions);
 
         bounded.send("APPEND a\n".repeat(1_000));

@@ -177,7 +177,7 @@ class ClientSessionFlowTest {
 
     @Test
     void nothingIsAnsweredToAClientThatDoesNotReadHoweverItsRequestsFail() {
-        final Sessions tiny = new Sessions(log, new SessionSettings(1, FakeLog.MS));
+        final Sessions tiny = new Sessions(log.ports(), new SessionSettings(1, FakeLog.MS));
         for (final String request : new String[] {
             "APPEND xx\n", "NOSUCH\n", "APPEND\n", "APPENDIF x x\n", "READ x\n", request("ECHO", "y".repeat(5_000))
         }) {

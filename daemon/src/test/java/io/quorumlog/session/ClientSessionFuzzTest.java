@@ -40,7 +40,7 @@ final class ClientSessionFuzzTest {
         log.leads(log.term() + 1).commit(log.lastIndex());
         log.acceptsAppends = true;
         isCutShort = false;
-        final Sessions sessions = new Sessions(log, new SessionSettings(MAX_ENTRY_BYTES, 16, 600 * FakeLog.MS));
+        final Sessions sessions = new Sessions(log.ports(), new SessionSettings(MAX_ENTRY_BYTES, 16, 600 * FakeLog.MS));
         final FakeClient client = new FakeClient(sessions);
         client.output.pieces = ReplyOutput.LEAST_ROOM_BYTES << random.nextInt(6);
         client.output.roomBelow = 1 << random.nextInt(17);

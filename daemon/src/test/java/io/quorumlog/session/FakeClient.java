@@ -1,7 +1,6 @@
 package io.quorumlog.session;
 
 import io.quorumlog.auth.ClientInfo;
-import io.quorumlog.command.ReplicatedLog;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,8 +31,8 @@ final class FakeClient {
         output.whenReady = this::offer;
     }
 
-    static Sessions sessions(final ReplicatedLog log) {
-        return new Sessions(log, new SessionSettings(1024 * 1024, 600 * FakeLog.MS));
+    static Sessions sessions(final FakeLog log) {
+        return new Sessions(log.ports(), new SessionSettings(1024 * 1024, 600 * FakeLog.MS));
     }
 
     /** A request as an array of bulk strings, Latin-1. */

@@ -4,21 +4,17 @@ import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Admin;
+import io.quorumlog.command.Consensus;
+import io.quorumlog.command.LogView;
+import io.quorumlog.command.Ports;
 import io.quorumlog.log.EntryCursor;
-import io.quorumlog.log.LogFixture;
-import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
-import io.quorumlog.stream.Streams;
-import io.quorumlog.table.Proposer;
-import io.quorumlog.table.ReplicatedTable;
-import io.quorumlog.table.TableLimits;
-import io.quorumlog.writer.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +23,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A node in memory that does nothing by itself: role, commit index, reads and time are moved by the test. Member 1 of 3. */
-class FakeLog implements ReplicatedLog {
+class FakeLog implements Consensus, LogView, Admin {
     static final long MS = 1_000_000;
     static final long UNCERTAIN_AFTER_NS = 900 * MS;
     static final long TIMESTAMP_MS = 1_700_000_000_000L;
@@ -468,21 +464,10 @@ class FakeLog implements ReplicatedLog {
                 "");
     }
 
-    @Override
-    public Proposer proposer() {
-        throw new UnsupportedOperationException("batches are tested with a real replica");
-    }
-
     /** Streams are tested with real replicas. Here there are none. */
     @Override
     public long diskFullForNs() {
         return -1;
-    }
-
-    @Override
-    public Streams streams() {
-        final ReplicaLog empty = new LogFixture(1024).log;
-        return new Streams(empty, new ReplicatedTable(empty, TableLimits.DEFAULT), null, 1024);
     }
 
     @Override
@@ -496,12 +481,6 @@ class FakeLog implements ReplicatedLog {
     }
 
     /** An empty table that can only be read. */
-    @Override
-    public Writers writers() {
-        final ReplicaLog empty = new LogFixture(1024).log;
-        return new Writers(empty, new ReplicatedTable(empty, TableLimits.DEFAULT), null, 1);
-    }
-
     @Override
     public int nextLevel() {
         return level();
@@ -526,5 +505,10 @@ class FakeLog implements ReplicatedLog {
     @Override
     public ChangeResult changeMembers(final ChangeRequest request) {
         throw new UnsupportedOperationException("membership changes are tested with a real replica");
+    }
+
+    /** There is no table, so commands for writers and streams cannot run. */
+    Ports ports() {
+        return new Ports(this, this, this, null, null, null);
     }
 }

@@ -406,7 +406,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("OnceIsOnce", "ToldTruth"),
             "command/writer/AppendOnceCommands.java",
             "if (!WriterChecks.select(",
-            "if (context.log().writers().registry().holderOf(writer) == null && condition == Transaction.UNCONDITIONAL) {"
+            "if (context.writers().registry().holderOf(writer) == null && condition == Transaction.UNCONDITIONAL) {"
                     + " return io.quorumlog.command.log.AppendCommands.append(request, context, result); }"
                     + " if (!WriterChecks.select("),
     REPLACED_WRITER_THAT_IS_ACCEPTED(

@@ -7,8 +7,8 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.PendingReplies;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.status.LevelMessages;
@@ -27,7 +27,7 @@ public final class ControlCommands implements Handler {
     }
 
     private static Result trim(final Request request, final CommandContext context, final Result result) {
-        final ReplicatedLog log = context.log();
+        final LogView log = context.log();
         final long index = request.argumentAsLong(1);
         final long max = log.commitIndex() + 1;
         if (index < 1 || index > max) {
@@ -35,11 +35,13 @@ public final class ControlCommands implements Handler {
         }
         return index <= log.firstIndex()
                 ? result.integer(log.firstIndex()).atOnce()
-                : result.of(Reply.FIRST_INDEX, 0, 0).audited("TRIM " + index).changed(log.trim(index) > 0);
+                : result.of(Reply.FIRST_INDEX, 0, 0)
+                        .audited("TRIM " + index)
+                        .changed(context.admin().trim(index) > 0);
     }
 
     private static Result level(final Request request, final CommandContext context, final Result result) {
-        final NodeStatus status = context.log().status();
+        final NodeStatus status = context.admin().status();
         if (request.argumentCount() == 1) {
             return result.reply(replies -> {
                 replies.arrayHeader(2);
@@ -58,7 +60,7 @@ public final class ControlCommands implements Handler {
                 ? result.error(error).atOnce()
                 : result.of(Reply.ENTRY_INDEX, 0, 0)
                         .audited("LEVEL " + level)
-                        .changed(context.log().raiseLevel((int) level) > 0);
+                        .changed(context.admin().raiseLevel((int) level) > 0);
     }
 
     private enum Reply implements Completion {

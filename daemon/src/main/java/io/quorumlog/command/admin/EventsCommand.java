@@ -2,10 +2,10 @@ package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.Admin;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReadOptions;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.status.RecentEvents;
 import java.util.List;
@@ -38,11 +38,14 @@ public final class EventsCommand implements ActiveCommand {
 
     @Override
     public void resume() {
-        final ReplicatedLog log = context.log();
+        final Admin admin = context.admin();
         final Replies replies = context.replies();
-        if (isBlocked && (log.events().last() >= from || !context.mayBlock() || log.nowNs() >= blocksUntilNs)) {
+        if (isBlocked
+                && (admin.events().last() >= from
+                        || !context.mayBlock()
+                        || context.consensus().nowNs() >= blocksUntilNs)) {
             isBlocked = false;
-            events = log.events().all();
+            events = admin.events().all();
             written = events.size();
             while (written > 0 && events.get(written - 1).number() >= from) {
                 written--;

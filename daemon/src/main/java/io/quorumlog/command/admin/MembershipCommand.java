@@ -7,9 +7,9 @@ import io.quorumlog.codec.text.Addresses;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Result;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
@@ -38,7 +38,7 @@ public final class MembershipCommand implements ActiveCommand {
         this.command = command;
         this.context = context;
         this.request = request;
-        retryNs = context.log().nowNs();
+        retryNs = context.consensus().nowNs();
         giveUpNs = retryNs + context.node().transferTimeoutNs();
     }
 
@@ -82,48 +82,50 @@ public final class MembershipCommand implements ActiveCommand {
 
     @Override
     public void resume() {
-        final ReplicatedLog log = context.log();
+        final Consensus consensus = context.consensus();
         if (index != 0) {
-            awaitCommit(log);
-        } else if (!log.isLeader()) {
+            awaitCommit();
+        } else if (!consensus.isLeader()) {
             // After a transfer, wait until the new leader is known.
-            if (log.leaderId() != 0 || log.nowNs() >= giveUpNs) {
+            if (consensus.leaderId() != 0 || consensus.nowNs() >= giveUpNs) {
                 context.replies().error(context.node().notLeader());
                 isOver = true;
             }
-        } else if (log.nowNs() >= retryNs) {
-            attempt(log);
+        } else if (consensus.nowNs() >= retryNs) {
+            attempt();
         }
-        if (log.nowNs() >= retryNs) {
-            retryNs = log.nowNs() + RETRY_NS;
+        if (consensus.nowNs() >= retryNs) {
+            retryNs = consensus.nowNs() + RETRY_NS;
         }
     }
 
-    private void attempt(final ReplicatedLog log) {
+    private void attempt() {
+        final Consensus consensus = context.consensus();
         final String denial = context.auth().refusal(command, 1);
         if (denial != null) {
             fail(denial);
             return;
         }
-        final ChangeResult result = log.changeMembers(request);
+        final ChangeResult result = context.admin().changeMembers(request);
         if (result instanceof ChangeResult.Appended appended) {
             index = appended.index();
-            term = log.term();
+            term = consensus.term();
             context.audit(request.text());
         } else if (result instanceof ChangeResult.Unchanged unchanged) {
             succeed(unchanged.index());
         } else if (result instanceof ChangeResult.Refused refused) {
             fail("ERR " + refused.reason());
-        } else if (result instanceof ChangeResult.Delayed delayed && log.nowNs() >= giveUpNs) {
+        } else if (result instanceof ChangeResult.Delayed delayed && consensus.nowNs() >= giveUpNs) {
             fail("ERR " + delayed.reason());
         }
     }
 
     /** A leader that cannot commit steps down, so this needs no deadline. */
-    private void awaitCommit(final ReplicatedLog log) {
-        if (log.term() == term && log.commitIndex() >= index) {
+    private void awaitCommit() {
+        final Consensus consensus = context.consensus();
+        if (consensus.term() == term && context.log().commitIndex() >= index) {
             succeed(index);
-        } else if (log.term() != term || !log.isLeader()) {
+        } else if (consensus.term() != term || !consensus.isLeader()) {
             fail(Errors.UNCERTAIN_RETRY);
         }
     }

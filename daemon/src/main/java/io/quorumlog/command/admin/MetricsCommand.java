@@ -33,7 +33,7 @@ public final class MetricsCommand implements ActiveCommand {
             isOver = true;
         } else {
             if (text == null) {
-                text = context.log().metrics();
+                text = context.admin().metrics();
             }
             final byte[] bytes = text.bytes();
             if (bytes != null) {

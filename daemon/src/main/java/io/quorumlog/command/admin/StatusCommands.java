@@ -14,19 +14,19 @@ public final class StatusCommands {
     private StatusCommands() {}
 
     public static Outcome status(final Request request, final CommandContext context) {
-        context.replies().bulk(StatusReport.status(context.log(), request));
+        context.replies().bulk(StatusReport.status(context.admin(), request));
         return Outcome.TAKEN;
     }
 
     public static Outcome info(final Request request, final CommandContext context) {
-        context.replies().bulk(StatusReport.info(context.log(), request, HelloCommand.redisMode(context)));
+        context.replies().bulk(StatusReport.info(context.admin(), request, HelloCommand.redisMode(context)));
         return Outcome.TAKEN;
     }
 
     public static Outcome leader(final CommandContext context) {
         final Replies replies = context.replies();
-        final int leaderId = context.log().leaderId();
-        final String address = leaderId == 0 ? null : context.log().clientAddress(leaderId);
+        final int leaderId = context.consensus().leaderId();
+        final String address = leaderId == 0 ? null : context.consensus().clientAddress(leaderId);
         if (address == null) {
             replies.nullArray();
         } else {
@@ -39,7 +39,7 @@ public final class StatusCommands {
 
     public static Outcome members(final CommandContext context) {
         final Replies replies = context.replies();
-        final List<NodeStatus.Member> members = context.log().status().members();
+        final List<NodeStatus.Member> members = context.admin().status().members();
         replies.arrayHeader(members.size());
         for (final NodeStatus.Member member : members) {
             replies.arrayHeader(4);

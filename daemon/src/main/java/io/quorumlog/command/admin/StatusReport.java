@@ -1,7 +1,7 @@
 package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Admin;
 import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
@@ -18,11 +18,11 @@ final class StatusReport {
     private static final byte[] SERVER = ascii("SERVER");
     private static final byte[] REPLICATION = ascii("REPLICATION");
 
-    private final ReplicatedLog node;
+    private final Admin node;
     private final NodeStatus status;
     private final StringBuilder text = new StringBuilder(1024);
 
-    private StatusReport(final ReplicatedLog node) {
+    private StatusReport(final Admin node) {
         this.node = node;
         status = node.status();
     }
@@ -31,7 +31,7 @@ final class StatusReport {
      * The sections that the request names, all if it names none. An unknown section is left out, as Redis does, because
      * client libraries ask for sections that only Redis has.
      */
-    static String status(final ReplicatedLog node, final Request request) {
+    static String status(final Admin node, final Request request) {
         return ownSections(node, request).text.toString();
     }
 
@@ -41,7 +41,7 @@ final class StatusReport {
      *
      * @param redisMode as HELLO reports it
      */
-    static String info(final ReplicatedLog node, final Request request, final String redisMode) {
+    static String info(final Admin node, final Request request, final String redisMode) {
         final StatusReport report = ownSections(node, request);
         if (isWanted(request, SERVER)) {
             report.line().append("# Server");
@@ -54,7 +54,7 @@ final class StatusReport {
         return report.text.toString();
     }
 
-    private static StatusReport ownSections(final ReplicatedLog node, final Request request) {
+    private static StatusReport ownSections(final Admin node, final Request request) {
         final StatusReport report = new StatusReport(node);
         if (isWanted(request, NODE)) {
             report.node();

@@ -5,8 +5,8 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Handler;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Result;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
@@ -19,7 +19,7 @@ public final class TransferCommand implements ActiveCommand {
     private TransferCommand(final CommandContext context, final int target) {
         this.context = context;
         this.target = target;
-        this.deadlineNs = context.log().nowNs() + context.node().transferTimeoutNs();
+        this.deadlineNs = context.consensus().nowNs() + context.node().transferTimeoutNs();
     }
 
     /** Starts it. */
@@ -33,10 +33,10 @@ public final class TransferCommand implements ActiveCommand {
 
         @Override
         public Result apply(final Request request, final CommandContext context, final Result result) {
-            if (context.log().leaderId() == member) {
+            if (context.consensus().leaderId() == member) {
                 return result.ok().atOnce();
             }
-            final String refusal = context.log().transferTo(member);
+            final String refusal = context.admin().transferTo(member);
             if (refusal != null) {
                 return result.error("ERR " + refusal).atOnce();
             }
@@ -47,15 +47,15 @@ public final class TransferCommand implements ActiveCommand {
 
     @Override
     public void resume() {
-        final ReplicatedLog log = context.log();
-        final int leaderId = log.leaderId();
+        final Consensus consensus = context.consensus();
+        final int leaderId = consensus.leaderId();
         if (leaderId == target) {
             context.replies().ok();
-        } else if (!log.isTransferring() && leaderId != 0) {
+        } else if (!context.admin().isTransferring() && leaderId != 0) {
             // The transfer is over: this node still leads, or another member was elected.
             context.replies()
                     .error("ERR member " + target + " could not take over: member " + leaderId + " is the leader");
-        } else if (log.nowNs() >= deadlineNs) {
+        } else if (consensus.nowNs() >= deadlineNs) {
             context.replies().error("UNCERTAIN it is not yet known whether member " + target + " will take over");
         } else {
             return;

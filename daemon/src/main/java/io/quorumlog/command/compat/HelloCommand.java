@@ -61,7 +61,7 @@ public final class HelloCommand {
         replies.bulk("mode");
         replies.bulk(redisMode(context));
         replies.bulk("role");
-        replies.bulk(context.log().isLeader() ? "master" : "replica");
+        replies.bulk(context.consensus().isLeader() ? "master" : "replica");
         replies.bulk("modules");
         replies.arrayHeader(0);
         return Outcome.TAKEN;

@@ -5,7 +5,7 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Ports;
 import io.quorumlog.command.Replies;
 import io.quorumlog.raft.Quorum;
 import io.quorumlog.raft.RoleKind;
@@ -39,21 +39,21 @@ public final class SentinelCommands {
      * election takes milliseconds, so the request waits for it.
      */
     public static Outcome sentinel(final Request request, final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Ports ports = context.node().ports();
         if (asksForLeader(request)) {
-            if (leaderId(log) == 0 && log.nowNs() < context.leaderDeadlineNs()) {
+            if (leaderId(ports) == 0 && ports.consensus().nowNs() < context.leaderDeadlineNs()) {
                 return Outcome.AFTER_ELECTION;
             }
-            Subscriptions.of(context).onLeaderNamed(leaderId(log));
+            Subscriptions.of(context).onLeaderNamed(leaderId(ports));
         }
-        answer(request, log, context.replies());
+        answer(request, ports, context.replies());
         return Outcome.TAKEN;
     }
 
     /** The leader that clients can be sent to, or 0. A node that is joining may not know its address yet. */
-    private static int leaderId(final ReplicatedLog log) {
-        final int leaderId = log.reachableLeaderId();
-        return leaderId != 0 && log.clientAddress(leaderId) != null ? leaderId : 0;
+    private static int leaderId(final Ports ports) {
+        final int leaderId = ports.consensus().reachableLeaderId();
+        return leaderId != 0 && ports.consensus().clientAddress(leaderId) != null ? leaderId : 0;
     }
 
     private static boolean asksForLeader(final Request request) {
@@ -63,7 +63,7 @@ public final class SentinelCommands {
                 || (request.argumentEqualsIgnoreCase(1, MASTERS) && request.argumentCount() == 2);
     }
 
-    private static void answer(final Request request, final ReplicatedLog log, final Replies replies) {
+    private static void answer(final Request request, final Ports ports, final Replies replies) {
         final boolean isForAll = request.argumentEqualsIgnoreCase(1, MASTERS);
         final boolean isAddress = request.argumentEqualsIgnoreCase(1, ADDRESS);
         final boolean isMaster = request.argumentEqualsIgnoreCase(1, MASTER);
@@ -74,15 +74,15 @@ public final class SentinelCommands {
         } else if (request.argumentCount() != (isForAll ? 2 : 3)) {
             replies.error(Errors.wrongNumberOfArguments(Command.SENTINEL));
         } else if (isForAll) {
-            masters(log, replies);
+            masters(ports, replies);
         } else if (isAddress) {
-            address(namesService(request) ? leaderId(log) : 0, log, replies);
+            address(namesService(request) ? leaderId(ports) : 0, ports, replies);
         } else if (!namesService(request)) {
             replies.error("ERR No such master with that name");
         } else if (isMaster) {
-            master(log, replies);
+            master(ports, replies);
         } else {
-            others(isReplicas, log.status(), leaderId(log), replies);
+            others(isReplicas, ports.admin().status(), leaderId(ports), replies);
         }
     }
 
@@ -91,21 +91,21 @@ public final class SentinelCommands {
     }
 
     /** Answers null if there is no leader: libraries then ask the next sentinel. */
-    private static void address(final int leaderId, final ReplicatedLog log, final Replies replies) {
+    private static void address(final int leaderId, final Ports ports, final Replies replies) {
         if (leaderId == 0) {
             replies.nullArray();
             return;
         }
-        final Endpoint leader = Endpoint.of(log.clientAddress(leaderId));
+        final Endpoint leader = Endpoint.of(ports.consensus().clientAddress(leaderId));
         replies.arrayHeader(2);
         replies.bulk(leader.host());
         replies.bulk(leader.port());
     }
 
     /** Answers an error if there is no leader: libraries then ask the next sentinel. */
-    private static void master(final ReplicatedLog log, final Replies replies) {
-        final NodeStatus status = log.status();
-        final NodeStatus.Member leader = status.member(leaderId(log));
+    private static void master(final Ports ports, final Replies replies) {
+        final NodeStatus status = ports.admin().status();
+        final NodeStatus.Member leader = status.member(leaderId(ports));
         if (leader == null) {
             replies.error("IDONTKNOW no leader is currently known; ask another member");
         } else {
@@ -114,9 +114,9 @@ public final class SentinelCommands {
     }
 
     /** Answers an empty list if there is no leader: an error here would end a library's search. */
-    private static void masters(final ReplicatedLog log, final Replies replies) {
-        final NodeStatus status = log.status();
-        final NodeStatus.Member leader = status.member(leaderId(log));
+    private static void masters(final Ports ports, final Replies replies) {
+        final NodeStatus status = ports.admin().status();
+        final NodeStatus.Member leader = status.member(leaderId(ports));
         replies.arrayHeader(leader == null ? 0 : 1);
         if (leader != null) {
             describe(masterFields(status, leader), replies);
@@ -202,15 +202,16 @@ public final class SentinelCommands {
     // ROLE.
 
     public static Outcome role(final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Ports ports = context.node().ports();
         final Replies replies = context.replies();
-        final NodeStatus status = log.status();
+        final NodeStatus status = ports.admin().status();
         if (status.role().equals(RoleKind.LEADER.toString())) {
             leaderRole(status, replies);
             return Outcome.TAKEN;
         }
-        final int leaderId = leaderId(log);
-        final Endpoint leader = Endpoint.of(leaderId == 0 ? null : log.clientAddress(leaderId));
+        final int leaderId = leaderId(ports);
+        final Endpoint leader =
+                Endpoint.of(leaderId == 0 ? null : ports.consensus().clientAddress(leaderId));
         replies.arrayHeader(5);
         replies.bulk("slave");
         replies.bulk(leader.host());

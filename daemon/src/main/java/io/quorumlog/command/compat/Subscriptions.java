@@ -3,8 +3,8 @@ package io.quorumlog.command.compat;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
@@ -76,7 +76,7 @@ public final class Subscriptions {
     /** Notes the leader that was named to the client. That is the one that it knows when it subscribes. */
     void onLeaderNamed(final int leaderId) {
         if (isEmpty()) {
-            toldLeader = leaderId == 0 ? null : context.log().clientAddress(leaderId);
+            toldLeader = leaderId == 0 ? null : context.consensus().clientAddress(leaderId);
         }
     }
 
@@ -150,10 +150,10 @@ public final class Subscriptions {
 
     /** Sends a message for each change. Call it only between replies. */
     public void publishChanges() {
-        final ReplicatedLog log = context.log();
-        final int leaderId = log.reachableLeaderId();
-        final long connected = log.connectedMembers();
-        final int version = log.membersVersion();
+        final Consensus consensus = context.consensus();
+        final int leaderId = consensus.reachableLeaderId();
+        final long connected = consensus.connectedMembers();
+        final int version = consensus.membersVersion();
         if (isEmpty()
                 || leaderId == 0
                 || (leaderId == seenLeaderId && connected == seenConnected && version == seenVersion)) {
@@ -162,7 +162,7 @@ public final class Subscriptions {
         seenLeaderId = leaderId;
         seenConnected = connected;
         seenVersion = version;
-        final String leader = log.clientAddress(leaderId);
+        final String leader = consensus.clientAddress(leaderId);
         if (leader != null) {
             publishDifferences(leader, voters());
         }
@@ -198,7 +198,7 @@ public final class Subscriptions {
 
     private Map<String, Boolean> voters() {
         final Map<String, Boolean> voters = new LinkedHashMap<>();
-        for (final NodeStatus.Member member : context.log().status().advertised()) {
+        for (final NodeStatus.Member member : context.admin().status().advertised()) {
             voters.put(member.clientAddress(), member.connected());
         }
         return voters;

@@ -24,7 +24,7 @@ public final class AppendCommands {
 
     public static Result append(final Request request, final CommandContext context, final Result result) {
         final int payload = request.argumentCount() - 1;
-        final long index = context.log()
+        final long index = context.consensus()
                 .append(request.buffer(), request.argumentOffset(payload), request.argumentLength(payload));
         return result.of(IndexReply.APPENDED, 0, 0).changed(index > 0);
     }

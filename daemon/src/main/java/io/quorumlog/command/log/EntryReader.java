@@ -6,7 +6,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.server.ReplyWriter;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.EntryCursor;
@@ -39,7 +39,7 @@ final class EntryReader {
             + ReplyWriter.headerLength(Integer.MAX_VALUE);
     private static final long NO_ENTRY = 0;
 
-    private final ReplicatedLog log;
+    private final LogView log;
     private final ReplyOutput output;
     private final Replies replies;
     private final LogRecord view;
@@ -52,7 +52,7 @@ final class EntryReader {
     private long passedBeforeStep;
 
     /** @param view to look at entries by; shared by all sessions, valid during a call */
-    EntryReader(final ReplicatedLog log, final ReplyOutput output, final Replies replies, final LogRecord view) {
+    EntryReader(final LogView log, final ReplyOutput output, final Replies replies, final LogRecord view) {
         this.log = log;
         this.output = output;
         this.replies = replies;

@@ -5,10 +5,11 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.ReadOptions;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.Result;
@@ -37,7 +38,8 @@ public final class ReadCommand implements ActiveCommand {
     private static final int MAX_WORDS_WITHOUT_ALL = 7;
 
     private final CommandContext context;
-    private final ReplicatedLog log;
+    private final Consensus consensus;
+    private final LogView log;
     private final ReplyOutput output;
     private final Replies replies;
     private final EntryReader reader;
@@ -55,7 +57,8 @@ public final class ReadCommand implements ActiveCommand {
 
     private ReadCommand(final CommandContext context) {
         this.context = context;
-        this.log = context.log();
+        consensus = context.consensus();
+        log = context.log();
         this.output = context.output();
         this.replies = context.replies();
         this.reader = new EntryReader(log, output, replies, context.node().view());
@@ -149,7 +152,7 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public long deadlineNs() {
-        return reader.isPassing() && !awaitsRoom ? log.nowNs() + 1 : untilNs;
+        return reader.isPassing() && !awaitsRoom ? consensus.nowNs() + 1 : untilNs;
     }
 
     // READ.
@@ -228,7 +231,7 @@ public final class ReadCommand implements ActiveCommand {
 
     /** Ends a blocked READ with an empty reply, if its time is up or the client's input has ended. */
     private void endBlocked() {
-        if ((!context.mayBlock() || log.nowNs() >= untilNs) && !reader.isPassing()) {
+        if ((!context.mayBlock() || consensus.nowNs() >= untilNs) && !reader.isPassing()) {
             untilNs = Long.MAX_VALUE;
             state = State.OVER;
             replies.arrayHeader(0);

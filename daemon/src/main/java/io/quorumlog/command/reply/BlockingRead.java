@@ -83,7 +83,7 @@ public final class BlockingRead extends FreshReply {
 
     private void attempt() {
         isEmpty = false;
-        if (isGroup && !log.isLeader()) {
+        if (isGroup && !consensus.isLeader()) {
             park(NEVER);
             return;
         }
@@ -104,7 +104,7 @@ public final class BlockingRead extends FreshReply {
             context.replies().nullArray();
             cancel();
         } else if (isRetry) {
-            park(log.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
+            park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (isEmpty && mayPark && !isTimeUp()) {
             park(untilNs);
         } else {
@@ -113,7 +113,7 @@ public final class BlockingRead extends FreshReply {
     }
 
     private boolean isTimeUp() {
-        return !context.mayBlock() || log.nowNs() >= untilNs;
+        return !context.mayBlock() || consensus.nowNs() >= untilNs;
     }
 
     private void answer(final Result result) {
@@ -141,9 +141,10 @@ public final class BlockingRead extends FreshReply {
 
     /** Waits for a change of its streams or of the leader. Without a leader that serves it, it waits only for an election. */
     private void park(final long deadlineNs) {
-        final boolean isServed = isGroup ? log.isLeader() : log.leaderId() != 0;
-        electionDeadlineNs = isServed ? NEVER : Math.min(electionDeadlineNs, log.nowNs() + log.uncertainAfterNs());
-        if (!isServed && (log.reachableLeaderId() != 0 || log.nowNs() >= electionDeadlineNs)) {
+        final boolean isServed = isGroup ? consensus.isLeader() : consensus.leaderId() != 0;
+        electionDeadlineNs =
+                isServed ? NEVER : Math.min(electionDeadlineNs, consensus.nowNs() + consensus.uncertainAfterNs());
+        if (!isServed && (consensus.reachableLeaderId() != 0 || consensus.nowNs() >= electionDeadlineNs)) {
             unpark();
             isLeaving = true;
             return;
@@ -180,7 +181,7 @@ public final class BlockingRead extends FreshReply {
     public void onBlockingEnded() {
         if (isParked() && !isGroup) {
             attempt();
-        } else if (isParked() && isEmpty && log.isLeader()) {
+        } else if (isParked() && isEmpty && consensus.isLeader()) {
             answer(context.node().newResult().reply(EMPTY));
         }
     }

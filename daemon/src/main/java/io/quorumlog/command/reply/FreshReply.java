@@ -39,7 +39,7 @@ class FreshReply extends PlannedReply {
         setPlan(plan);
         planIndex = log.lastIndex();
         planTerm = log.termAt(planIndex);
-        giveUpNs = log.nowNs() + log.uncertainAfterNs();
+        giveUpNs = consensus.nowNs() + consensus.uncertainAfterNs();
     }
 
     @Override
@@ -48,7 +48,7 @@ class FreshReply extends PlannedReply {
             giveUpNs = NEVER;
             onDecided(!isPlanLost());
         }
-        if (awaitsCommit() && log.nowNs() >= giveUpNs) {
+        if (awaitsCommit() && consensus.nowNs() >= giveUpNs) {
             giveUp();
         }
         super.resume();
@@ -79,7 +79,7 @@ class FreshReply extends PlannedReply {
     }
 
     void giveUp() {
-        fail(log.isLeader() ? Errors.UNCONFIRMED_LEADER : context.node().notLeader());
+        fail(consensus.isLeader() ? Errors.UNCONFIRMED_LEADER : context.node().notLeader());
     }
 
     void fail(final String error) {

@@ -2,7 +2,8 @@ package io.quorumlog.command.reply;
 
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.Consensus;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.ReplyPlan;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,8 @@ public class PlannedReply implements ActiveCommand {
     public static final long NEVER = Long.MAX_VALUE;
 
     public final CommandContext context;
-    public final ReplicatedLog log;
+    public final Consensus consensus;
+    public final LogView log;
 
     private @Nullable ReplyPlan plan;
     private State state = State.WAITING;
@@ -33,6 +35,7 @@ public class PlannedReply implements ActiveCommand {
 
     public PlannedReply(final CommandContext context) {
         this.context = context;
+        consensus = context.consensus();
         log = context.log();
     }
 
@@ -40,7 +43,7 @@ public class PlannedReply implements ActiveCommand {
     public final void setPlan(final ReplyPlan newPlan) {
         plan = newPlan;
         newPlan.compact();
-        pinnedIndex = newPlan.readsLog() ? log.streams().neededFrom() : NEVER;
+        pinnedIndex = newPlan.readsLog() ? context.streams().neededFrom() : NEVER;
     }
 
     /** The plan will not be written. */
@@ -81,7 +84,7 @@ public class PlannedReply implements ActiveCommand {
             end(State.OVER);
         } else {
             awaitsRoom = awaitsRoom || context.output().room() == 0;
-            pollNs = awaitsRoom ? NEVER : log.nowNs() + 1;
+            pollNs = awaitsRoom ? NEVER : consensus.nowNs() + 1;
         }
     }
 

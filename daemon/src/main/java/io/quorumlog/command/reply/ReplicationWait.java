@@ -2,9 +2,10 @@ package io.quorumlog.command.reply;
 
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReadOptions;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,8 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
     private static final long MAX_POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final CommandContext context;
-    private final ReplicatedLog log;
+    private final Consensus consensus;
+    private final LogView log;
     private final boolean isForFlush;
     private final boolean needsOwnFlush;
     private final long followers;
@@ -36,15 +38,16 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
         this.isForFlush = isForFlush;
         this.needsOwnFlush = needsOwnFlush;
         this.followers = followers;
+        consensus = context.consensus();
         log = context.log();
-        startNs = log.nowNs();
+        startNs = consensus.nowNs();
         untilNs = ReadOptions.blocksUntilNs(startNs, timeoutMs);
     }
 
     /** Earlier writes may be unanswered, and nobody has the staged ones yet. */
     @Override
     public Result poll(final Result result) {
-        index = log.proposer().staged().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
+        index = context.proposer().staged().isEmpty() ? log.lastIndex() : Long.MAX_VALUE;
         return result.reply(this::write);
     }
 
@@ -58,12 +61,12 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
 
     @Override
     public void resume() {
-        final long nowNs = log.nowNs();
-        final boolean isReached =
-                log.followersWith(index, isForFlush) >= followers && (log.flushedIndex() >= index || !needsOwnFlush);
-        isOver = !log.isLeader() || isReached || nowNs >= untilNs || !context.mayBlock();
+        final long nowNs = consensus.nowNs();
+        final boolean isReached = consensus.followersWith(index, isForFlush) >= followers
+                && (consensus.flushedIndex() >= index || !needsOwnFlush);
+        isOver = !consensus.isLeader() || isReached || nowNs >= untilNs || !context.mayBlock();
         pollNs = nowNs + Math.max(MIN_POLL_NS, Math.min(MAX_POLL_NS, (nowNs - startNs) / 4));
-        if (!log.isLeader()) {
+        if (!consensus.isLeader()) {
             context.replies().error(context.node().notLeader());
         } else if (isOver) {
             write(context.replies());
@@ -73,9 +76,9 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
     private void write(final Replies replies) {
         if (isForFlush) {
             replies.arrayHeader(2);
-            replies.integer(log.flushedIndex() >= index ? 1 : 0);
+            replies.integer(consensus.flushedIndex() >= index ? 1 : 0);
         }
-        replies.integer(log.followersWith(index, isForFlush));
+        replies.integer(consensus.followersWith(index, isForFlush));
     }
 
     @Override

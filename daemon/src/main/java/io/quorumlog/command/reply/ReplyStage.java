@@ -67,7 +67,7 @@ public final class ReplyStage {
     /** Gives the changes an entry. That also keeps them out of a writer's run, which amends the batch's last effect. */
     static void endBatch(final Command command, final Result result, final CommandContext context) {
         if (result.changes() > 0 && command.is(CommandFlag.ENDS_BATCH)) {
-            context.log().proposer().endBatch();
+            context.proposer().endBatch();
         }
     }
 

@@ -145,7 +145,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.reply(new KnownId(id.ms(), id.sequence()));
         }
         // The last of the disk space is for the commands that remove messages.
-        if (context.log().diskFullForNs() >= 0) {
+        if (context.consensus().diskFullForNs() >= 0) {
             return result.error(DISK_FULL).atOnce();
         }
         final String wrongId = completeId(streams);

@@ -70,7 +70,8 @@ public final class KeyCommands {
                 // A stream with a longer name can never exist.
                 if (request.argumentLength(i) <= MessageEntry.MAX_NAME_LENGTH) {
                     Lookups.select(request, i, context.streams());
-                    final String error = watched.add(request.argumentBytes(i), context.log());
+                    final String error =
+                            watched.add(request.argumentBytes(i), context.node().ports());
                     if (error != null) {
                         watched.onRefused();
                         return result.error(error).atOnce();

@@ -9,9 +9,9 @@ import io.quorumlog.codec.server.RespLimits;
 import io.quorumlog.command.Admission;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
@@ -53,16 +53,17 @@ public final class TransactionCommands {
     }
 
     public static Outcome multi(final CommandContext context) {
-        final ReplicatedLog log = context.log();
+        final Consensus consensus = context.consensus();
         // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
-        final boolean isSupported = log.nextLevel() >= Level.WRITERS || log.lastIndex() == 0;
+        final boolean isSupported =
+                consensus.nextLevel() >= Level.WRITERS || context.log().lastIndex() == 0;
         final Outcome outcome = isSupported
                 ? send(Value.OK, context)
                 : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
-                        + " DISCARD. " + LevelMessages.needed(log.status(), "MULTI", Level.WRITERS));
+                        + " DISCARD. " + LevelMessages.needed(context.admin().status(), "MULTI", Level.WRITERS));
         if (outcome == Outcome.TAKEN) {
             final boolean mayAppend = context.auth().permission().implies(Permission.APPEND);
-            context.transaction().begin(isSupported, mayAppend, log.nowNs());
+            context.transaction().begin(isSupported, mayAppend, consensus.nowNs());
         }
         return outcome;
     }
@@ -79,7 +80,7 @@ public final class TransactionCommands {
         }
         final boolean isQueued = isAppend
                 ? BatchAppends.queue(command, request, context)
-                : context.transaction().addCommand(request, context.log().nowNs());
+                : context.transaction().addCommand(request, context.consensus().nowNs());
         return isQueued ? send(Value.QUEUED, context) : Outcome.POLL;
     }
 
@@ -108,7 +109,7 @@ public final class TransactionCommands {
         if (refusal != null) {
             return refusal;
         }
-        if (transaction.watched().hasChanged(context.log())) {
+        if (transaction.watched().hasChanged(context.node().ports())) {
             return refuse(Replies::nullArray, context);
         }
         if (transaction.hasCommands()) {
@@ -127,7 +128,7 @@ public final class TransactionCommands {
             return context.fail(denial);
         }
         final Outcome refusal = Admission.leader(Command.MULTI, Level.WRITERS, context);
-        if (refusal == Outcome.TAKEN && !context.log().isLeader()) {
+        if (refusal == Outcome.TAKEN && !context.consensus().isLeader()) {
             context.onRefused(
                     context.transaction().writer(), context.transaction().firstSeq());
         }

@@ -10,8 +10,8 @@ import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Handler;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
@@ -40,7 +40,7 @@ final class TransactionRun {
     private static final int MAX_ATTEMPTS = 8;
 
     private final CommandContext context;
-    private final ReplicatedLog log;
+    private final LogView log;
     private final Transaction transaction;
     private final BiFunction<Command, CommandContext, Handler> handlers;
     private final StagedBatch batch;
@@ -59,16 +59,16 @@ final class TransactionRun {
         this.handlers = handlers;
         log = context.log();
         transaction = context.transaction();
-        batch = log.proposer().staged();
+        batch = context.proposer().staged();
 
-        lastStep = log.streams().work().steps() + WorkBudget.MAX_STEPS;
+        lastStep = context.streams().work().steps() + WorkBudget.MAX_STEPS;
         requests = transaction.requests();
         parser.holdLarge(true);
         replies = new ReplyPlan(context);
     }
 
     Outcome run() {
-        if (!log.streams().work().mayRead()) {
+        if (!context.streams().work().mayRead()) {
             return Outcome.YIELD;
         }
         boolean mayChange = transaction.appends() > 0;
@@ -113,9 +113,9 @@ final class TransactionRun {
     private Outcome runStaged() {
         final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
 
-        log.streams().work().addReads(-extraReads);
+        context.streams().work().addReads(-extraReads);
         final Outcome failure = runAll();
-        log.streams().work().addReads(extraReads);
+        context.streams().work().addReads(extraReads);
 
         if (failure != null) {
             batch.discard();
@@ -161,7 +161,7 @@ final class TransactionRun {
             if (limit != null) {
                 return abort(limit);
             }
-            if (!log.streams().work().mayRead()) {
+            if (!context.streams().work().mayRead()) {
                 return transaction.countAttempt() < MAX_ATTEMPTS
                         ? retry(Outcome.YIELD)
                         : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
@@ -225,7 +225,7 @@ final class TransactionRun {
         if (replies.bytes() > MAX_REPLY_BYTES) {
             return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
         }
-        return log.streams().work().steps() > lastStep
+        return context.streams().work().steps() > lastStep
                 ? "a transaction is limited to " + WorkBudget.MAX_STEPS
                         + " steps of work; nothing was executed, so split it or search less"
                 : null;

@@ -6,7 +6,7 @@ import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Handler;
-import io.quorumlog.command.ReplicatedLog;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Transaction;
 import io.quorumlog.command.reply.IndexReply;
@@ -36,8 +36,8 @@ public final class AppendOnceCommands implements Handler {
         if (!WriterChecks.select(writer, seq, context, result)) {
             return result;
         }
-        final ReplicatedLog log = context.log();
-        if (seq <= log.writers().lastSeq()) {
+        final LogView log = context.log();
+        if (seq <= context.writers().lastSeq()) {
             final long index = WriterChecks.find(0, seq, context);
             return index > 0
                     ? IndexReply.REPEATED
@@ -49,7 +49,7 @@ public final class AppendOnceCommands implements Handler {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
         final int payload = request.argumentCount() - 1;
-        final boolean isAppended = log.writers()
+        final boolean isAppended = context.writers()
                 .append(seq, request.buffer(), request.argumentOffset(payload), request.argumentLength(payload));
         return IndexReply.APPENDED.of(IndexReply.NO_ARRAY, writer, seq, result).changed(isAppended);
     }

@@ -5,8 +5,8 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Transaction;
 import io.quorumlog.command.reply.IndexReply;
@@ -41,7 +41,7 @@ public final class BatchAppends {
                         request.buffer(),
                         request.argumentOffset(payload),
                         request.argumentLength(payload),
-                        context.log().nowNs());
+                        context.consensus().nowNs());
     }
 
     private static boolean hasWriter(final Command command) {
@@ -55,16 +55,16 @@ public final class BatchAppends {
     /** Handles an EXEC whose appends are a repeat, or can't be made now. Returns null if they can. */
     public static @Nullable Result refusal(final CommandContext context, final Result result) {
         final Transaction transaction = context.transaction();
-        final ReplicatedLog log = context.log();
+        final LogView log = context.log();
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
-        if (writer != 0 && !log.writers().isReady()) {
+        if (writer != 0 && !context.writers().isReady()) {
             return result.outcome(Outcome.POLL);
         }
         if (writer != 0 && !WriterChecks.select(writer, firstSeq, context, result)) {
             return result;
         }
-        if (writer != 0 && firstSeq <= log.writers().lastSeq()) {
+        if (writer != 0 && firstSeq <= context.writers().lastSeq()) {
             return transaction.hasCommands() ? refuseRepeat(firstSeq, result) : repeat(transaction, context, result);
         }
         if (transaction.condition() != Transaction.UNCONDITIONAL && transaction.condition() != log.lastClientIndex()) {
@@ -88,9 +88,8 @@ public final class BatchAppends {
     /** Appends and answers a transaction that has only appends. */
     public static Result append(final CommandContext context, final Result result) {
         final Transaction transaction = context.transaction();
-        final ReplicatedLog log = context.log();
         final int count = transaction.appends();
-        if (!log.proposer().reserve(count, transaction.payloadBytes(), effectBytes(transaction))) {
+        if (!context.proposer().reserve(count, transaction.payloadBytes(), effectBytes(transaction))) {
             return result.changed(false);
         }
         appendReserved(true, context);
@@ -102,15 +101,14 @@ public final class BatchAppends {
     /** Appends the entries. {@code endsReservation} is false if other entries or changes follow. */
     public static void appendReserved(final boolean endsReservation, final CommandContext context) {
         final Transaction transaction = context.transaction();
-        final ReplicatedLog log = context.log();
         if (transaction.writer() != 0) {
-            log.writers().select(transaction.writer()); // Changes to streams may have moved its row.
+            context.writers().select(transaction.writer()); // Changes to streams may have moved its row.
         }
         transaction.forEachAppend((seq, payload, offset, length, isLast) -> {
             if (seq != 0) {
-                log.writers().record(seq);
+                context.writers().record(seq);
             }
-            log.proposer().appendInBatch(payload, offset, length, isLast && endsReservation);
+            context.proposer().appendInBatch(payload, offset, length, isLast && endsReservation);
         });
     }
 
@@ -118,7 +116,7 @@ public final class BatchAppends {
     private static Result repeat(final Transaction transaction, final CommandContext context, final Result result) {
         final long writer = transaction.writer();
         final long firstSeq = transaction.firstSeq();
-        final long lastUsed = context.log().writers().lastSeq();
+        final long lastUsed = context.writers().lastSeq();
         final boolean areAllUsed = transaction.lastSeq() <= lastUsed;
         final long first = areAllUsed ? WriterChecks.find(0, firstSeq, context) : RunSearch.SKIPPED;
         final long last = areAllUsed ? WriterChecks.find(1, transaction.lastSeq(), context) : RunSearch.SKIPPED;

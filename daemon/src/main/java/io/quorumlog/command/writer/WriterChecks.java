@@ -3,7 +3,6 @@ package io.quorumlog.command.writer;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplicatedLog;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.WriterOrder;
 import io.quorumlog.writer.RunSearch;
@@ -25,7 +24,7 @@ final class WriterChecks {
 
     /** Selects the writer of an append, and notes it in the result. Returns false if the result is complete instead. */
     static boolean select(final long writer, final long seq, final CommandContext context, final Result result) {
-        final Writers writers = context.log().writers();
+        final Writers writers = context.writers();
         result.forWriter(writer, seq);
         if (context.mayHaveLostRequests()) {
             result.outcome(Outcome.AFTER_EARLIER_REPLIES);
@@ -49,10 +48,9 @@ final class WriterChecks {
      * @param which 0 or 1: a connection can have two searches in progress, for both ends of a transaction
      */
     static long find(final int which, final long seq, final CommandContext context) {
-        final ReplicatedLog log = context.log();
         final RunSearch search =
                 context.state(RunSearch[].class, unused -> new RunSearch[] {new RunSearch(), new RunSearch()})[which];
-        return log.writers().find(search, seq, log.nowNs());
+        return context.writers().find(search, seq, context.consensus().nowNs());
     }
 
     /** Handles a repeat for which {@link #find} has returned no index. */
@@ -63,7 +61,7 @@ final class WriterChecks {
         final String error = found == RunSearch.TRIMMED
                 ? trimmed(seq, context)
                 : "SKIPPED " + seq + " is not in the log and never will be, because the writer's last number is "
-                        + context.log().writers().lastSeq() + "; append it under a higher number";
+                        + context.writers().lastSeq() + "; append it under a higher number";
         return result.error(error);
     }
 
@@ -73,7 +71,7 @@ final class WriterChecks {
     }
 
     static String expired(final long writer, final CommandContext context) {
-        final WriterInfo holder = context.log().writers().registry().holderOf(writer);
+        final WriterInfo holder = context.writers().registry().holderOf(writer);
         return holder != null
                 ? "EXPIRED writer " + writer + " was replaced: another client has registered the name " + holder.name()
                 : "EXPIRED writer " + writer + " is unknown: it was ended, or evicted as the least recently used";

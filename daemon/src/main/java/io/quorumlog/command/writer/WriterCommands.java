@@ -55,7 +55,7 @@ public final class WriterCommands implements Handler {
 
         final String name = request.argumentCount() > 1 ? new String(request.argumentBytes(1), US_ASCII) : "";
         final long instance = request.argumentCount() > 2 ? hash(request.argumentBytes(2)) : 0;
-        final WriterRegistry registry = context.log().writers().registry();
+        final WriterRegistry registry = context.writers().registry();
         final WriterInfo holder = name.isEmpty() ? null : registry.named(name);
         if (holder != null && instance != 0 && holder.instance() == instance) {
             return result.reply(idAndLastSeq(holder));
@@ -65,7 +65,7 @@ public final class WriterCommands implements Handler {
                     + " named writers; list them with WRITERS, and remove unused ones with WRITEREND";
             return result.error(full);
         }
-        if (name.isEmpty() && registry.mustWaitToEvict(context.log().nowNs())) {
+        if (name.isEmpty() && registry.mustWaitToEvict(context.consensus().nowNs())) {
             return result.outcome(Outcome.YIELD);
         }
         final WriterInfo writer = registry.register(name, instance);
@@ -116,7 +116,7 @@ public final class WriterCommands implements Handler {
     }
 
     private Result end(final CommandContext context, final Result result) {
-        final WriterRegistry registry = context.log().writers().registry();
+        final WriterRegistry registry = context.writers().registry();
         final WriterInfo holder = registry.holderOf(writer);
         if (holder == null) {
             return result.reply(Replies::ok);
@@ -132,7 +132,7 @@ public final class WriterCommands implements Handler {
      * this one, and every later leader has that entry.
      */
     private Result outcome(final CommandContext context, final Result result) {
-        final Writers writers = context.log().writers();
+        final Writers writers = context.writers();
         if (!writers.select(writer)) {
             return result.error(WriterChecks.expired(writer, context));
         }
@@ -151,9 +151,9 @@ public final class WriterCommands implements Handler {
         if (after < 0 || after >= WriterRegistry.ID_LIMIT) {
             return context.fail(Errors.notInRange("after", request, 1, 0, WriterRegistry.ID_LIMIT - 1));
         }
-        final Writers writers = context.log().writers();
+        final Writers writers = context.writers();
         if (!writers.isReady()) {
-            return context.log().nowNs() < context.leaderDeadlineNs()
+            return context.consensus().nowNs() < context.leaderDeadlineNs()
                     ? Outcome.POLL
                     : context.fail("NOLEADER this node has not loaded the writers yet; try again shortly");
         }

@@ -1,0 +1,79 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.Admin;
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.membership.MembershipChanges;
+import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.table.Proposer;
+
+/** Carries out the administrative commands. */
+record ReplicaAdmin(
+        int memberId,
+        Raft raft,
+        ReplicaConsensus consensus,
+        ReplicaEnvironment surroundings,
+        RecentEvents events,
+        Levels levels,
+        Retention retention,
+        ReplicaStatus report,
+        Proposer proposer,
+        Streams streams,
+        MembershipChanges changes)
+        implements Admin {
+    @Override
+    public long trim(final long firstIndex) {
+        proposer.endBatch();
+        return consensus.answerOf(retention.trim(raft, firstIndex, TrimCause.COMMAND, memberId));
+    }
+
+    @Override
+    public long raiseLevel(final int level) {
+        proposer.endBatch();
+        return consensus.answerOf(levels.raise(raft, level));
+    }
+
+    @Override
+    public long firstTimestampMs() {
+        return report.firstTimestampMs();
+    }
+
+    @Override
+    public String transferTo(final int member) {
+        return raft.transferLeadership(member);
+    }
+
+    @Override
+    public boolean isTransferring() {
+        return raft.isTransferOpen();
+    }
+
+    @Override
+    public ChangeResult changeMembers(final ChangeRequest request) {
+        proposer.endBatch();
+        return consensus.level() < Level.MEMBERSHIP
+                ? new ChangeResult.Delayed("feature level " + Level.MEMBERSHIP + " is not committed yet")
+                : changes.request(request, consensus.nowNs());
+    }
+
+    @Override
+    public NodeStatus status() {
+        return report.of(consensus, streams);
+    }
+
+    @Override
+    public PendingText metrics() {
+        return surroundings.metrics();
+    }
+
+    @Override
+    public void onAudit(final String deed, final String user, final String address) {
+        surroundings.onAudit(deed, user, address);
+    }
+}
