@@ -1,5 +1,6 @@
 package io.quorumlog.bench;
 
+import io.quorumlog.bench.load.Append;
 import io.quorumlog.bench.load.ClosedLoop;
 import io.quorumlog.bench.load.LoadResult;
 import io.quorumlog.bench.load.OpenLoop;
@@ -40,12 +41,23 @@ public record ClientLoad(String name, String title, int writers, int inFlight, i
         return inFlight == 0;
     }
 
+    /** Its series at each system. Every turn opens new connections. */
+    List<Series> at(final List<? extends Contender> systems) {
+        return systems.stream()
+                .map(system -> new Series(system.name(), turnNs -> Sample.of(run(system.prepare(), turnNs))))
+                .toList();
+    }
+
+    /** Opens connections that outlast turns. */
+    public ClosedLoop connect(final Contender.Target target, final Append append) throws IOException {
+        return new ClosedLoop(target.address(), Access.ANONYMOUS, writers, inFlight, append);
+    }
+
     /** @throws IOException also if an append was not acknowledged, or a tail has not got the entries */
     LoadResult run(final Contender.Target target, final long measureNs) throws IOException {
         final long warmUpNs = measureNs / WARM_UP_SHARE;
         if (!hasFixedRate()) {
-            try (ClosedLoop load =
-                    new ClosedLoop(target.address(), Access.ANONYMOUS, writers, inFlight, target.append())) {
+            try (ClosedLoop load = connect(target, target.append())) {
                 return load.run(warmUpNs, measureNs);
             }
         }

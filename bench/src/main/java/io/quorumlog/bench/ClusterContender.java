@@ -26,7 +26,11 @@ record ClusterContender(String name, LocalCluster cluster, Append append) implem
             throw new IOException(name + ": the leader does not answer STATUS");
         }
         return new Target(
-                cluster.address(leader), cluster.process(leader), append, append, "TAIL " + (Long.parseLong(last) + 1));
+                cluster.address(leader),
+                cluster.processesFrom(leader),
+                append,
+                append,
+                "TAIL " + (Long.parseLong(last) + 1));
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.quorumlog.bench.CompareTable.Metric;
 import io.quorumlog.bench.load.LoadResult;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -38,21 +37,16 @@ final class CompareRun {
                 final ComparedCluster cluster = system.launch(false);
                 clusters.add(cluster);
                 cluster.logs().forEach(name -> logs.add(new Log(name, cluster, cluster.connect(name))));
+                cluster.logs().forEach(table::addSystem);
             }
-            for (final Log log : logs) {
-                System.err.println("warming up " + log.name());
-                final long endNs = System.nanoTime() + warmUpNs;
-                while (System.nanoTime() - endNs < 0) {
-                    takeTurn(log, measureNs, new CompareTable());
-                }
-            }
-            for (int round = 1; round <= rounds; round++) {
-                System.err.println("round " + round + " of " + rounds);
-                for (final Log log : logs) {
-                    takeTurn(log, measureNs, table);
-                }
-                Collections.rotate(logs, -1);
-            }
+            System.err.println("warming up, and then " + rounds + " rounds");
+            new Experiment(rounds, measureNs)
+                    .run(
+                            warmUpNs,
+                            logs.stream()
+                                    .<Experiment.Turn>map(log -> (turnNs, isCounted) ->
+                                            takeTurn(log, turnNs, isCounted ? table : new CompareTable()))
+                                    .toList());
         } finally {
             try {
                 logs.forEach(log -> log.client().close());

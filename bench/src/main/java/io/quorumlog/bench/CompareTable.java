@@ -31,19 +31,25 @@ final class CompareTable {
 
     private final Map<String, Map<Metric, List<Double>>> systems = new LinkedHashMap<>();
 
+    /** Fixes a system's place in the tables. */
+    void addSystem(final String system) {
+        systems.computeIfAbsent(system, unknown -> new EnumMap<>(Metric.class));
+    }
+
     /** Adds the next round's value. */
     void add(final String system, final Metric metric, final double value) {
-        systems.computeIfAbsent(system, unknown -> new EnumMap<>(Metric.class))
+        addSystem(system);
+        systems.get(system)
                 .computeIfAbsent(metric, unknown -> new ArrayList<>())
                 .add(value);
     }
 
-    /** Returns each system's medians and ranges. */
+    /** Returns each system's medians with their intervals. */
     String results() {
         final StringBuilder table = header("System", metric -> metric.titleWithUnit);
         systems.forEach((system, values) -> table.append(row(
                 system,
-                metric -> Series.medianAndRange(
+                metric -> Statistics.summary(
                         metric.format, values.get(metric).stream().mapToDouble(Double::doubleValue)))));
         return table.toString();
     }
@@ -57,8 +63,8 @@ final class CompareTable {
                 table.append(row(
                         system,
                         metric -> metric == Metric.THROUGHPUT
-                                ? Series.ratio(own.get(metric), other.get(metric))
-                                : Series.ratio(other.get(metric), own.get(metric))));
+                                ? Statistics.ratio(own.get(metric), other.get(metric))
+                                : Statistics.ratio(other.get(metric), own.get(metric))));
             }
         });
         return table.toString();

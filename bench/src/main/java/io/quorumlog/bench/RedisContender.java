@@ -75,7 +75,7 @@ public final class RedisContender implements Contender {
                 query.receive();
                 final Append add = Append.of(PAYLOAD_BYTES, 2, "XADD", "log", "*", "p");
                 final Append publish = Append.of(PAYLOAD_BYTES, 1, "PUBLISH", "log");
-                return new Target(address, process.toHandle(), add, add.and(publish), "SUBSCRIBE log");
+                return new Target(address, List.of(process.toHandle()), add, add.and(publish), "SUBSCRIBE log");
             } catch (final IOException e) {
                 if (!process.isAlive() || System.nanoTime() - deadlineNs > 0) {
                     throw new IOException((program + " does not answer\n" + Files.readString(output)).strip(), e);

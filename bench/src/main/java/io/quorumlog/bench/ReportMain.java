@@ -63,6 +63,7 @@ final class ReportMain implements Callable<Integer> {
                 System.getProperty("java.version"),
                 rounds,
                 seconds);
+        System.out.println(Statistics.LEGEND);
         final ReportTables tables = new ReportTables(rounds, (long) (seconds * TimeUnit.SECONDS.toNanos(1)));
         for (final String section : sections) {
             switch (section) {

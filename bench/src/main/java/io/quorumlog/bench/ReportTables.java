@@ -7,12 +7,12 @@ import io.quorumlog.processes.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
 
 /** Measures and prints the tables of {@link ReportMain}. Each result is the median of the rounds. */
 final class ReportTables {
@@ -37,7 +37,7 @@ final class ReportTables {
     }
 
     /** @param redisProgram if it cannot be started, the comparison stays empty */
-    void appends(final String redisProgram) throws IOException {
+    void appends(final String redisProgram) throws IOException, InterruptedException {
         final List<Contender> servers = new ArrayList<>(List.of(cluster("quorumlog")));
         try {
             try {
@@ -54,11 +54,11 @@ final class ReportTables {
                 final boolean hasRedis = results.size() > 1;
                 row(
                         load.title(),
-                        String.format(Locale.ROOT, "%,.0f", own.median(Series.RATE)),
-                        String.format(Locale.ROOT, "%.2f", own.median(Series.P50)),
-                        String.format(Locale.ROOT, "%.2f", own.median(Series.P99)),
-                        hasRedis && !load.hasFixedRate() ? own.ratioTo(results.get(1), Series.RATE) : "",
-                        hasRedis ? own.ratioTo(results.get(1), Series.P50) : "");
+                        String.format(Locale.ROOT, "%,.0f", own.median(Sample::rate)),
+                        String.format(Locale.ROOT, "%.2f", own.median(Sample::p50Ms)),
+                        String.format(Locale.ROOT, "%.2f", own.median(Sample::p99Ms)),
+                        hasRedis && !load.hasFixedRate() ? own.ratioTo(results.get(1), Sample::rate) : "",
+                        hasRedis ? own.ratioTo(results.get(1), Sample::p50Ms) : "");
             }
         } finally {
             servers.forEach(Contender::close);
@@ -83,8 +83,8 @@ final class ReportTables {
             for (int i = 1; i < servers.size(); i++) {
                 row(
                         servers.get(i).name(),
-                        saturated.get(i).ratioTo(saturated.get(0), Series.RATE),
-                        single.get(i).ratioTo(single.get(0), Series.P50));
+                        saturated.get(i).ratioTo(saturated.get(0), Sample::rate),
+                        single.get(i).ratioTo(single.get(0), Sample::p50Ms));
             }
         } finally {
             servers.forEach(Contender::close);
@@ -106,7 +106,7 @@ final class ReportTables {
         }
     }
 
-    void reads() throws IOException {
+    void reads() throws IOException, InterruptedException {
         header("Command", "Entries/s on one connection");
         for (final String command : List.of("TAIL", "READ")) {
             final ReadBenchmark benchmark = new ReadBenchmark();
@@ -136,7 +136,7 @@ final class ReportTables {
         return entries * 1e9 / (System.nanoTime() - startNs);
     }
 
-    void failover() throws IOException {
+    void failover() throws IOException, InterruptedException {
         header("What happens to the leader", "ms until the next append is acknowledged");
         final ElectionBenchmark benchmark = new ElectionBenchmark();
         benchmark.durability = "fsync";
@@ -153,7 +153,8 @@ final class ReportTables {
         }
     }
 
-    private String failover(final ElectionBenchmark benchmark, final Failure failure) throws IOException {
+    private String failover(final ElectionBenchmark benchmark, final Failure failure)
+            throws IOException, InterruptedException {
         return repeat(() -> {
             benchmark.prepare();
             final long startNs = System.nanoTime();
@@ -197,36 +198,24 @@ final class ReportTables {
         return new ClusterContender(name, LocalCluster.launch(MEMBERS, settings), Append.of(Contender.PAYLOAD_BYTES));
     }
 
-    private void warmUp(final List<Contender> servers) throws IOException {
-        for (final Contender server : servers) {
-            ClientLoad.WARM_UP.run(server.prepare(), 2L * rounds * roundNs);
-        }
+    private void warmUp(final List<Contender> servers) throws IOException, InterruptedException {
+        new Experiment(rounds, roundNs).warmUp(2L * rounds * roundNs, ClientLoad.WARM_UP.at(servers));
     }
 
     /** Returns one series per server. The servers alternate, because a machine's speed changes within minutes. */
-    private List<Series> alternate(final ClientLoad load, final List<Contender> servers) throws IOException {
-        final List<Series> results = new ArrayList<>();
-        for (final Contender server : servers) {
-            load.run(server.prepare(), rounds * roundNs / 2);
-            results.add(new Series());
-        }
-        for (int round = 0; round < rounds; round++) {
-            for (int i = 0; i < servers.size(); i++) {
-                final int next = (round + i) % servers.size();
-                results.get(next).add(load.run(servers.get(next).prepare(), roundNs));
-            }
-        }
+    private List<Series> alternate(final ClientLoad load, final List<Contender> servers)
+            throws IOException, InterruptedException {
+        final List<Series> results = load.at(servers);
+        new Experiment(rounds, roundNs).run(rounds * roundNs / 2, results);
         return results;
     }
 
-    /** Discards one warm-up round, and returns the median and the range of the others. */
-    private String repeat(final Measurement measurement) throws IOException {
+    /** Discards one warm-up round, and returns the summary of the others. */
+    private String repeat(final Measurement measurement) throws IOException, InterruptedException {
+        final DoubleStream.Builder values = DoubleStream.builder();
         measurement.run();
-        final double[] values = new double[rounds];
-        for (int round = 0; round < rounds; round++) {
-            values[round] = measurement.run();
-        }
-        return Series.medianAndRange("%,.0f", Arrays.stream(values));
+        new Experiment(rounds, roundNs).run(0, List.of((turnNs, isCounted) -> values.add(measurement.run())));
+        return Statistics.summary("%,.0f", values.build());
     }
 
     private static void header(final String... titles) {

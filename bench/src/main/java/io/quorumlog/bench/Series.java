@@ -1,63 +1,80 @@
 package io.quorumlog.bench;
 
-import io.quorumlog.bench.load.LoadResult;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 
-/** One load's results at one contender, round by round. */
-public final class Series {
-    static final ToDoubleFunction<LoadResult> RATE = LoadResult::appendsPerSecond;
-    static final ToDoubleFunction<LoadResult> P50 = result -> result.percentileMs(50);
-    static final ToDoubleFunction<LoadResult> P99 = result -> result.percentileMs(99);
-
-    private final List<LoadResult> rounds = new ArrayList<>();
-
-    void add(final LoadResult result) {
-        rounds.add(result);
+/** One workload at one system, and its samples round by round. */
+public final class Series implements Experiment.Turn {
+    /** Runs for about the given time. */
+    public interface Workload {
+        Sample run(long turnNs) throws IOException, InterruptedException;
     }
 
-    /** The medians of the rounds' figures. */
-    String text() {
-        return String.format(
-                Locale.ROOT, "%,9.0f/s  p50 %6.3f ms  p99 %6.2f ms", median(RATE), median(P50), median(P99));
+    private final String name;
+    private final Workload workload;
+    private final List<Sample> samples = new ArrayList<>();
+
+    public Series(final String name, final Workload workload) {
+        this.name = name;
+        this.workload = workload;
     }
 
-    /** A figure by that of another series in the same round: the median, the least and the greatest. */
-    String ratioTo(final Series other, final ToDoubleFunction<LoadResult> figure) {
-        return ratio(values(figure), other.values(figure));
+    @Override
+    public void take(final long turnNs, final boolean isCounted) throws IOException, InterruptedException {
+        final Sample sample = workload.run(turnNs);
+        if (isCounted) {
+            samples.add(sample);
+        }
     }
 
-    private List<Double> values(final ToDoubleFunction<LoadResult> figure) {
-        return rounds.stream().map(figure::applyAsDouble).toList();
+    public String name() {
+        return name;
     }
 
-    /** Divides the values of the same round, and returns the median ratio with its range. */
-    static String ratio(final List<Double> dividends, final List<Double> divisors) {
-        return medianAndRange(
-                "%.2f", IntStream.range(0, dividends.size()).mapToDouble(i -> dividends.get(i) / divisors.get(i)));
+    double median(final ToDoubleFunction<Sample> figure) {
+        return Statistics.median(samples.stream().mapToDouble(figure));
     }
 
-    /** Formats the median, the minimum and the maximum, each with the given format. */
-    static String medianAndRange(final String format, final DoubleStream values) {
-        final double[] sorted = values.sorted().toArray();
-        return String.format(
-                Locale.ROOT,
-                format + " (" + format + " to " + format + ")",
-                median(DoubleStream.of(sorted)),
-                sorted[0],
-                sorted[sorted.length - 1]);
+    public String ratioTo(final Series other, final ToDoubleFunction<Sample> figure) {
+        return Statistics.ratio(values(figure), other.values(figure));
     }
 
-    double median(final ToDoubleFunction<LoadResult> figure) {
-        return median(rounds.stream().mapToDouble(figure));
+    private List<Double> values(final ToDoubleFunction<Sample> figure) {
+        return samples.stream().map(figure::applyAsDouble).toList();
     }
 
-    public static double median(final DoubleStream values) {
-        final double[] sorted = values.sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    /** One line with its name and all that it has measured. */
+    public String text() {
+        final StringBuilder text = new StringBuilder(String.format("  %-16s", name))
+                .append(column(" %,9.0f/s", Sample::rate))
+                .append(column("  p50 %6.3f ms", Sample::p50Ms))
+                .append(column("  p99 %6.2f ms", Sample::p99Ms));
+        final long requests = samples.stream().mapToLong(Sample::requests).sum();
+        for (int i = 0; i < samples.get(0).cpuNs().size(); i++) {
+            final int process = i;
+            final long ns = samples.stream()
+                    .mapToLong(sample -> sample.cpuNs().get(process))
+                    .sum();
+            text.append(i == 0 ? "  CPU ns per request, leader first:" : "")
+                    .append(String.format(Locale.ROOT, " %,7d", ns / requests));
+        }
+        return text.toString();
+    }
+
+    private String column(final String format, final ToDoubleFunction<Sample> figure) {
+        return Double.isNaN(median(figure)) ? "" : String.format(Locale.ROOT, format, median(figure));
+    }
+
+    /** Prints a row's series, and the first one's throughput relative to each other one. */
+    public static void printThroughput(final String title, final List<Series> row) {
+        System.out.println(title);
+        row.forEach(series -> System.out.println(series.text()));
+        final Series own = row.get(0);
+        for (final Series other : row.subList(1, row.size())) {
+            System.out.printf("  throughput of %s / %s: %s%n", own.name, other.name, own.ratioTo(other, Sample::rate));
+        }
     }
 }

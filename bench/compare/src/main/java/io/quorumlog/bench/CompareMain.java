@@ -80,7 +80,7 @@ final class CompareMain implements Callable<Integer> {
         final CompareRun run = new CompareRun(systems, table);
         run.measureLoad(rounds, (long) (seconds * NS_PER_S), (long) (warmUp * NS_PER_S));
         run.measureFailover(kills);
-        System.out.println("Medians, with the range in parentheses:\n\n" + table.results());
+        System.out.println(Statistics.LEGEND + "\n\n" + table.results());
         System.out.println("How many times better quorumlog is, round by round; below 1, it is worse:\n");
         System.out.print(table.ratios(ComparedQuorumLog.NAME));
         return 0;

@@ -42,7 +42,20 @@ public final class NodeQuery implements AutoCloseable {
 
     /** Sends a request and does not wait. */
     public void send(final String request) throws IOException {
-        connection.send(Requests.of(request.split(" ")), System.nanoTime() + timeoutNs);
+        send(Requests.of(request.split(" ")));
+    }
+
+    public void send(final byte[] frames) throws IOException {
+        connection.send(frames, System.nanoTime() + timeoutNs);
+    }
+
+    /** An error reply is an exception. */
+    public Reply receiveValue() throws IOException {
+        final Reply reply = receive();
+        if (reply instanceof Reply.Failure failure) {
+            throw new IOException(connection.address() + " replied " + failure.text());
+        }
+        return reply;
     }
 
     public Reply receive() throws IOException {
@@ -53,13 +66,10 @@ public final class NodeQuery implements AutoCloseable {
     public Reply ask(final List<String> requests) throws IOException {
         final ByteArrayOutputStream frames = new ByteArrayOutputStream();
         requests.forEach(request -> frames.writeBytes(Requests.of(request.split(" "))));
-        connection.send(frames.toByteArray(), System.nanoTime() + timeoutNs);
+        send(frames.toByteArray());
         Reply last = null;
         for (int i = 0; i < requests.size(); i++) {
-            last = receive();
-            if (last instanceof Reply.Failure failure) {
-                throw new IOException(connection.address() + " replied " + failure.text());
-            }
+            last = receiveValue();
         }
         return last;
     }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.client.internal.Access;
-import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -23,12 +22,14 @@ final class GroupClient implements AutoCloseable {
     private static final Reply FIELDS = new Reply.Array(
             List.of(new Reply.Bulk("p".getBytes(US_ASCII)), new Reply.Bulk(StreamLoad.PAYLOAD.getBytes(US_ASCII))));
 
-    private final NodeConnection connection;
+    private final NodeQuery connection;
+    private final InetSocketAddress address;
     private final String stream;
 
     GroupClient(final InetSocketAddress address, final String stream) throws IOException {
         this.stream = stream;
-        connection = NodeQuery.connect(address, Access.ANONYMOUS, PATIENCE_NS);
+        this.address = address;
+        connection = new NodeQuery(address, Access.ANONYMOUS, PATIENCE_NS);
     }
 
     static byte[] createRequest(final String stream) {
@@ -60,15 +61,11 @@ final class GroupClient implements AutoCloseable {
     }
 
     void send(final byte[] request) throws IOException {
-        connection.send(request, System.nanoTime() + PATIENCE_NS);
+        connection.send(request);
     }
 
     Reply receive() throws IOException {
-        final Reply reply = connection.receive(System.nanoTime() + PATIENCE_NS);
-        if (reply instanceof Reply.Failure failure) {
-            throw new IOException(connection.address() + " replied " + failure.text());
-        }
-        return reply;
+        return connection.receiveValue();
     }
 
     Reply call(final byte[] request) throws IOException {
@@ -100,7 +97,7 @@ final class GroupClient implements AutoCloseable {
 
     void check(final boolean isRight, final String problem) throws IOException {
         if (!isRight) {
-            throw new IOException(connection.address() + ": " + problem);
+            throw new IOException(address + ": " + problem);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.bench.stream;
 
+import io.quorumlog.bench.Experiment;
 import io.quorumlog.bench.load.ReaderPool;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
@@ -33,7 +34,7 @@ final class GroupCrowd implements AutoCloseable {
     }
 
     /** Returns the same turn, with the consumers blocked from before its start until after its end. */
-    GroupsMain.Turn beside(final GroupsMain.Turn turn) {
+    Experiment.Turn beside(final Experiment.Turn turn) {
         return (turnNs, isCounted) -> {
             final ReaderPool crowd = new ReaderPool(
                     leader, CONSUMERS, i -> "PING\r\n" + GroupClient.readCommand(stream(i), "consumer", 0));

@@ -1,11 +1,11 @@
 package io.quorumlog.bench.stream;
 
-import io.quorumlog.bench.Series;
+import io.quorumlog.bench.Sample;
+import io.quorumlog.bench.Statistics;
 import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.NullMarked;
@@ -16,16 +16,12 @@ final class GroupDelay implements AutoCloseable {
     private static final String STREAM = "delay";
     private static final byte[] APPEND = Requests.of("APPEND", StreamLoad.PAYLOAD);
 
-    // The median of each turn.
-    final List<Double> deliveriesMs = new ArrayList<>();
-    final List<Double> appendsMs = new ArrayList<>();
-
     private final GroupClient producer;
     private final GroupClient consumer;
     private final byte[] add;
     private final byte[] read;
 
-    private interface Sample {
+    private interface Timing {
         long takeNs() throws IOException;
     }
 
@@ -38,23 +34,23 @@ final class GroupDelay implements AutoCloseable {
         consumer.send(read);
     }
 
-    void deliver(final long turnNs, final boolean isCounted) throws IOException {
-        takeTurn(this::deliverOne, turnNs, isCounted ? deliveriesMs : new ArrayList<>());
+    Sample deliver(final long turnNs) throws IOException {
+        final Sample sample = takeTurn(this::deliverOne, turnNs);
         producer.checkNothingPending();
+        return sample;
     }
 
-    void append(final long turnNs, final boolean isCounted) throws IOException {
-        takeTurn(this::appendOne, turnNs, isCounted ? appendsMs : new ArrayList<>());
+    Sample append(final long turnNs) throws IOException {
+        return takeTurn(this::appendOne, turnNs);
     }
 
-    private static void takeTurn(final Sample sample, final long turnNs, final List<Double> mediansMs)
-            throws IOException {
+    private static Sample takeTurn(final Timing timing, final long turnNs) throws IOException {
         final DoubleStream.Builder timesMs = DoubleStream.builder();
         final long startNs = System.nanoTime();
         do {
-            timesMs.add(sample.takeNs() / 1e6);
+            timesMs.add(timing.takeNs() / 1e6);
         } while (System.nanoTime() - startNs < turnNs);
-        mediansMs.add(Series.median(timesMs.build()));
+        return Sample.ofLatency(Statistics.median(timesMs.build()));
     }
 
     private long deliverOne() throws IOException {

@@ -1,14 +1,14 @@
 package io.quorumlog.bench.stream;
 
-import io.quorumlog.bench.Slices;
+import io.quorumlog.bench.Contender;
+import io.quorumlog.bench.Sample;
+import io.quorumlog.bench.Series;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * 100 messages, acknowledges them with one XACK, and waits for that reply. A turn lasts until all its messages are acknowledged.
  */
 @NullMarked
-final class GroupFlow implements AutoCloseable {
-    static final String HEADER = "messages/s   CPU ns per message: clients, leader, followers";
+final class GroupFlow implements Series.Workload, AutoCloseable {
 
     private static final int CONSUMERS = 4;
     private static final int BLOCK_MS = 2000;
@@ -31,20 +30,15 @@ final class GroupFlow implements AutoCloseable {
 
     private final GroupClient producer;
     private final int pipeline;
-    private final List<ProcessHandle> processes = new ArrayList<>(List.of(ProcessHandle.current()));
-    private final long[] cpuNs;
+    private final List<ProcessHandle> processes;
     private final ExecutorService consumers = Executors.newFixedThreadPool(CONSUMERS);
     private final BlockingQueue<List<Reply.Bulk>> batches = new LinkedBlockingQueue<>();
     private final AtomicReference<Exception> failure = new AtomicReference<>();
-    private final List<Double> rates = new ArrayList<>();
-    private long messages;
 
-    /** @param servers the process that serves the address, and then its followers */
-    GroupFlow(final InetSocketAddress address, final List<ProcessHandle> servers, final int pipeline)
-            throws IOException {
+    GroupFlow(final Contender.Target target, final int pipeline) throws IOException {
         this.pipeline = pipeline;
-        processes.addAll(servers);
-        cpuNs = new long[processes.size()];
+        processes = target.processes();
+        final InetSocketAddress address = target.address();
         final String stream = "flow:" + pipeline;
         producer = new GroupClient(address, stream);
         producer.call(GroupClient.createRequest(stream));
@@ -72,28 +66,27 @@ final class GroupFlow implements AutoCloseable {
     }
 
     /** @throws IOException also unless each message was delivered and acknowledged exactly once */
-    void takeTurn(final long turnNs, final boolean isCounted) throws IOException, InterruptedException {
+    @Override
+    public Sample run(final long turnNs) throws IOException, InterruptedException {
         final byte[] request = producer.addRequest(pipeline);
         final List<Reply> added = new ArrayList<>();
-        addCpuTimes(isCounted ? -1 : 0);
-        final long startNs = System.nanoTime();
-        do {
-            producer.send(request);
-            for (int i = 0; i < pipeline; i++) {
-                added.add(producer.receive());
-            }
-        } while (System.nanoTime() - startNs < turnNs);
-        final List<Reply> acknowledged = awaitAcknowledged(added.size());
-        final long elapsedNs = System.nanoTime() - startNs;
-        addCpuTimes(isCounted ? 1 : 0);
+        final List<Reply> acknowledged = new ArrayList<>();
+        final Sample sample = Sample.time(processes, () -> {
+            final long startNs = System.nanoTime();
+            do {
+                producer.send(request);
+                for (int i = 0; i < pipeline; i++) {
+                    added.add(producer.receive());
+                }
+            } while (System.nanoTime() - startNs < turnNs);
+            acknowledged.addAll(awaitAcknowledged(added.size()));
+            return added.size();
+        });
         producer.check(
                 acknowledged.size() == added.size() && new HashSet<>(acknowledged).containsAll(added),
                 "the acknowledged messages are not those that were added");
         producer.checkNothingPending();
-        if (isCounted) {
-            rates.add(added.size() * 1e9 / elapsedNs);
-            messages += added.size();
-        }
+        return sample;
     }
 
     private List<Reply> awaitAcknowledged(final int count) throws IOException, InterruptedException {
@@ -111,28 +104,6 @@ final class GroupFlow implements AutoCloseable {
             }
         }
         return ids;
-    }
-
-    private void addCpuTimes(final int sign) {
-        for (int i = 0; i < cpuNs.length; i++) {
-            final Duration total = processes.get(i).info().totalCpuDuration().orElse(Duration.ZERO);
-            cpuNs[i] += sign * total.toNanos();
-        }
-    }
-
-    /** Messages per second, turn by turn. */
-    List<Double> rates() {
-        return rates;
-    }
-
-    /** The columns of {@link #HEADER}. */
-    String text() {
-        final StringBuilder text =
-                new StringBuilder(String.format(Locale.ROOT, "%,10.0f %21s", Slices.mean(rates), ""));
-        for (final long ns : cpuNs) {
-            text.append(String.format(Locale.ROOT, " %,7d", ns / messages));
-        }
-        return text.toString();
     }
 
     @Override
