@@ -93,6 +93,7 @@
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
+    <properties-plugin.version>1.3.1</properties-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
@@ -122,8 +123,8 @@
     <!-- Modules whose tests the profile mutation tests say so, and which package. -->
     <mutation.skip>true</mutation.skip>
     <mutation.package>io.quorumlog</mutation.package>
-    <!-- Error Prone checks these packages and their tests; add each new one. NullAway checks those that are @NullMarked. -->
-    <checked.packages>auth|membership|replica/MembershipTracker|raft/(MemberSlots|MembershipRules)|codec/(record/MembersEntry|peer/MembersMessage|text/Addresses)|state|table|writer|stream|replica/FreshReads|log/(RecentClientEntries|ClientEntrySearch|LogListener)|codec/record/(Table|Message|Checkpoint)Entry|codec/peer/ReadIndexMessage|store/tail|status|command|codec/command|client/cli/(cluster|members)|client/streams|bench/(Report|Compare)[A-Za-z]+|languages/(GroupConsumer|SocketIoServer|StreamProgramsIT)|process/(LoadBalancer|SharedCluster|MappedWriteIT|LiveTailerIT)|bench/(TailMain|load/WriterNumbers|cluster/ProcessGroup|RedisAppender|stream)|store/(FileAppender|WriteMode|[A-Za-z]*WritePath|OldFilesTest|PagePreparer|ZeroingPolicy|os/FreezeGate|os/MappedPages|os/UnlinkedFile|directory/AppendThread)(Test)?|[a-z/]+/(Cold|Sim|Observed)?(Stream|Cleaner)[A-Za-z]*|(replica|process)/Group[A-Za-z]+|processes/OsProcess|client/(CommandsOnceTest|cli/(GlobalOrder|LongLineTest))|codec/server/(LaterArguments|ManyArgumentsTest)|sim/Sim(Group|Transaction)Client|sim/invariant/(AllIsInLogOrder|DeliveryIsAtLeastOnce|MessagesAreKept|ObservedGroup|PointersResolve|TransactionsAreAtomic)|log/format/SlotSearch|node/TableMemory(Test)?|replica/(BlockedReaders|IdempotentIds|LagSurvey|RequestState|RequestWork|TransactionFailover|TransactionMemory|Wait)Test|store/PointReadTest|languages/OrderServiceIT|process/(Random(Group|Redis)Commands|RawConnection|RedisComparison(IT)?|RedisServer|TlsCrowdIT|TransactionComparisonIT)</checked.packages>
+    <!-- lint.exemptions comes from .mvn/lint-exemptions.properties. -->
+    <error-prone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*|.*/io/(${lint.exemptions})[.]java -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.flags>
 
     <!-- All flags of a test JVM. -->
     <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
@@ -701,13 +702,30 @@
       <build>
         <plugins>
           <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>${properties-plugin.version}</version>
+            <executions>
+              <execution>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>
+                    <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exemptions.properties</file>
+                  </files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*/io/quorumlog/(${checked.packages})[/.]).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
@@ -722,6 +740,24 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${error-prone.flags} -Xep:RequireExplicitNullMarking:ERROR</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${error-prone.flags}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -10,8 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.NullMarked;
 
 /** Appends through a client library, from one thread and with the same payload for every system. */
+@NullMarked
 final class CompareLoad {
     private static final long PATIENCE_S = 60;
     private static final int WARM_UP_SHARE = 4;

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
 
 /** The measurements of {@code scripts/bench compare}. Progress goes to standard error. */
+@NullMarked
 final class CompareRun {
     static final int IN_FLIGHT = ClientLoad.PIPELINES.inFlight();
 

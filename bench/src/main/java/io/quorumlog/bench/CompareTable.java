@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullUnmarked;
 
 /** The results of {@code scripts/bench compare}, round by round, and their Markdown tables. */
+@NullUnmarked
 final class CompareTable {
     enum Metric {
         THROUGHPUT("Throughput", "Appends/s", "%,.0f"),

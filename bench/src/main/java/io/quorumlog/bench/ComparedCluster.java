@@ -3,11 +3,13 @@ package io.quorumlog.bench;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Three nodes, ids 1 to 3, that {@code scripts/bench compare} measures. Unlike a {@link Contender}, the system is
  * reached through its own client library, and its leader can be killed.
  */
+@NullMarked
 interface ComparedCluster extends AutoCloseable {
     int NODES = 3;
 

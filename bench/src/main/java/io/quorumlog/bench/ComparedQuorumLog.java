@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 
 /** quorumlog with its default settings and its Java client. */
+@NullMarked
 final class ComparedQuorumLog implements ComparedCluster {
     static final String NAME = "quorumlog";
     static final String CONFIGURATION = """

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Measures systems against each other. A machine's speed changes within minutes, so they take short turns, and only figures of
  * the same round are divided.
  */
+@NullMarked
 public record Experiment(int rounds, long turnNs) {
     /** One workload's share of a round. */
     public interface Turn {

@@ -6,11 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that the comparing benchmarks share, and the systems that they name. Closing it stops those. */
+@NullMarked
 public final class ExperimentOptions implements AutoCloseable {
     public static final String REDIS = "redis-server";
     static final String NO_REDIS = "none";
@@ -32,7 +35,7 @@ public final class ExperimentOptions implements AutoCloseable {
             paramLabel = "S",
             description =
                     "seconds for each system's JVMs to compile; later rows get a quarter of it; default: the time of its rounds, times four")
-    private Double warmUpSeconds;
+    private @Nullable Double warmUpSeconds;
 
     @Option(names = "--redis", paramLabel = "PROGRAM", description = "none skips Redis; default: ${DEFAULT-VALUE}")
     private String redis;
@@ -41,6 +44,7 @@ public final class ExperimentOptions implements AutoCloseable {
     private List<Path> clones = new ArrayList<>();
 
     @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it.
     private CommandSpec spec;
 
     private final List<Contender> systems = new ArrayList<>();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Spec;
         name = "scripts/bench report",
         description = "Measures every table of the performance page, and prints them as Markdown.",
         sortOptions = false)
+@NullUnmarked
 final class ReportMain implements Callable<Integer> {
     private static final List<String> SECTIONS = List.of("appends", "settings", "reads", "failover", "resources");
 

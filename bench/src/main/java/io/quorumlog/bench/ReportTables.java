@@ -13,8 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
+import org.jspecify.annotations.NullMarked;
 
 /** Measures and prints the tables of {@link ReportMain}. Each result is the median of the rounds. */
+@NullMarked
 final class ReportTables {
     private static final int MEMBERS = 3;
     private static final int READ_ENTRIES = 1_000_000;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * What one turn of a workload has measured.
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
  * @param rate per second; like the latencies, NaN if the workload does not measure it
  * @param cpuNs CPU time of each watched process
  */
+@NullMarked
 public record Sample(double rate, double p50Ms, double p99Ms, long requests, List<Long> cpuNs) {
     /** Work that returns its number of requests. */
     public interface Work {

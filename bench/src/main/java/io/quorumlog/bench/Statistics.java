@@ -4,8 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
 
 /** The one kind of statistics that all benchmarks print. It assumes no distribution, because stalls cause outliers. */
+@NullMarked
 public final class Statistics {
     static final String LEGEND =
             "Medians of the rounds. In parentheses: the median's 95% confidence interval, or with up to 8 rounds the range.";

@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.NullUnmarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Spec;
             "that follows the files of the leader, and by one that follows those of a follower.",
         },
         sortOptions = false)
+@NullUnmarked
 final class TailMain implements Callable<Integer> {
     private static final int MEMBERS = 3;
     private static final int PAYLOAD_BYTES = 128;

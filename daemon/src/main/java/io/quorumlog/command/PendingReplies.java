@@ -107,7 +107,9 @@ public final class PendingReplies {
         }
         final int slot = slot(tail++);
         completions[slot] = completion;
-        values[slot * width + NUMBER] = number | (long) await.ordinal() << AWAIT_SHIFT;
+        @SuppressWarnings("EnumOrdinal") // It never leaves this queue.
+        final long awaitBits = (long) await.ordinal() << AWAIT_SHIFT;
+        values[slot * width + NUMBER] = number | awaitBits;
         values[slot * width + TERM] = consensus.term();
         if (width == DETAILED_WIDTH) {
             values[slot * width + FIRST_DETAIL] = first;

@@ -4,11 +4,13 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.format.IndexList;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the client entry before or after an index. Control entries are listed in memory. Table and stream entries are not, but each
  * names the client entry before it, so crossing any number of them takes one read backwards or a binary search forwards.
  */
+@NullMarked
 final class ClientEntrySearch {
     private final LogState state;
     private final LogReader reader;

@@ -1,8 +1,10 @@
 package io.quorumlog.log;
 
 import io.quorumlog.codec.record.LogRecord;
+import org.jspecify.annotations.NullMarked;
 
 /** Observes what a follower writes to its log. Must not call the log. */
+@NullMarked
 public interface LogListener {
     /** A leader's entry that is not a client entry has been appended. The view is valid only during the call. */
     default void onReplicated(final LogRecord entry) {}

@@ -1,11 +1,13 @@
 package io.quorumlog.log;
 
 import io.quorumlog.log.format.IndexList;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Knows the last client entry at every index from the commit index on, without reading the log. Table entries are too
  * frequent to be listed for the whole log, so older indexes are left to {@link ClientEntrySearch}.
  */
+@NullMarked
 final class RecentClientEntries {
     /** The uncommitted entries that are not client entries. */
     private final IndexList others = new IndexList();

@@ -1,10 +1,13 @@
 package io.quorumlog.raft;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * Gives each node that this member deals with a slot, which indexes the arrays that hold per-node state. Those nodes are
  * the members of the newest membership, and any other connected node: a member that is behind must follow a leader, and
  * vote for a candidate, that its own log does not name yet (thesis 4.1). A node keeps its slot while it is either.
  */
+@NullMarked
 final class MemberSlots {
     /** More than the largest membership and all connections together. */
     static final int CAPACITY = 32;

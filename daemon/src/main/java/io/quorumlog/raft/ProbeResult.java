@@ -1,6 +1,9 @@
 package io.quorumlog.raft;
 
+import org.jspecify.annotations.NullMarked;
+
 /** What a node without data has learned about a listed member from the attempts to connect. */
+@NullMarked
 public enum ProbeResult {
     /** Nothing listens at the member's address, or the node there has no data either. */
     NO_CLUSTER,

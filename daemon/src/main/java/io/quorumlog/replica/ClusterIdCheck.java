@@ -11,8 +11,10 @@ import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.FileStateRecord;
+import org.jspecify.annotations.NullMarked;
 
 /** Keeps the entries of another cluster out of this member's log. */
+@NullMarked
 final class ClusterIdCheck {
     private final ReplicaConfig config;
     private final ReplicaLog log;

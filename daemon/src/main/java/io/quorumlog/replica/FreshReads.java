@@ -6,12 +6,14 @@ import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Linearizable reads on any member (thesis 6.4). The member asks the leader for its commit index. The leader replies once
  * a majority has confirmed its leadership, and the read may run when the member has committed that index. One request is
  * in flight at a time, and serves all reads that arrived before it was sent. A leader asks itself.
  */
+@NullMarked
 final class FreshReads {
     /** A member's request that waits for this leader's confirmation. */
     private static final class Pending {

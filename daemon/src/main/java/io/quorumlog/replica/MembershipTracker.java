@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the {@link PeerDirectory} up to date, and announces the newest committed membership to connected nodes. */
+@NullMarked
 final class MembershipTracker {
     private final int self;
     private final ReplicaLog log;

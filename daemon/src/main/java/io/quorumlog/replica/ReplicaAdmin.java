@@ -12,8 +12,11 @@ import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Carries out the administrative commands. */
+@NullMarked
 record ReplicaAdmin(
         int memberId,
         Raft raft,
@@ -73,7 +76,7 @@ record ReplicaAdmin(
     }
 
     @Override
-    public void onAudit(final String deed, final String user, final String address) {
+    public void onAudit(final String deed, final @Nullable String user, final String address) {
         surroundings.onAudit(deed, user, address);
     }
 }

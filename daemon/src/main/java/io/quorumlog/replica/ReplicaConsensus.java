@@ -9,8 +9,11 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.table.Proposer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The Raft core as the clients' sessions see it. */
+@NullMarked
 final class ReplicaConsensus implements Consensus {
     /** Election timeouts after which an undecided append is answered UNCERTAIN. */
     private static final int UNCERTAIN_TIMEOUTS = 3;
@@ -187,7 +190,7 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public String clientAddress(final int member) {
+    public @Nullable String clientAddress(final int member) {
         final MembersEntry.Member known = directory.member(member);
         return known == null ? null : known.clientAddress();
     }

@@ -5,8 +5,10 @@ import io.quorumlog.command.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
+import org.jspecify.annotations.NullMarked;
 
 /** The log as the clients' sessions see it. */
+@NullMarked
 record ReplicaLogView(ReplicaLog log, Raft raft) implements LogView {
     @Override
     public long firstIndexAt(final long timestampMs) {

@@ -7,8 +7,10 @@ import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Checkpointer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
 
 /** Runs the jobs that free disk space in the order in which they depend on each other, and passes signals between them. */
+@NullMarked
 record SpaceReclaimer(
         Raft raft,
         Sessions sessions,

@@ -41,11 +41,12 @@ import io.quorumlog.command.transaction.TransactionCommands;
 import io.quorumlog.command.writer.AppendOnceCommands;
 import io.quorumlog.command.writer.WriterCommands;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.NullMarked;
 
 /** The handler of each command. Those that must not allocate are shared by all connections of a node. */
+@NullMarked
 final class Handlers {
     /** A command that concerns only its connection or this node, and writes its reply by itself. */
-    @FunctionalInterface
     private interface OfConnection extends Handler {
         Outcome run(Request request, CommandContext context);
 

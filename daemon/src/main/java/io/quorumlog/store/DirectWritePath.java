@@ -9,11 +9,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Writes batches of documents with system calls. Chronicle only creates and rolls the files, so this class does the
  * little bookkeeping that its appender would do.
  */
+@NullUnmarked
 final class DirectWritePath implements WritePath {
     private final WriteBuffer source;
     private final ByteBuffer bytes;

@@ -16,6 +16,7 @@ import net.openhft.chronicle.queue.ExcerptAppender;
 import org.agrona.CloseHelper;
 import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Appends records through Chronicle's {@link ExcerptAppender}, and verifies that each one landed at the offset that the
@@ -25,6 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * first, which does report errors. If a store faults all the same, the JVM skips it and throws an {@link InternalError}
  * some time later, possibly after the acknowledgement. The verification therefore compares every byte.
  */
+@NullUnmarked
 final class MappedWritePath implements WritePath {
     /** The pages that hold only the store header and the index, which Chronicle updates as it appends. */
     private static final int HEAD_BYTES = StoreFormat.FIRST_DOCUMENT / FileSpace.PAGE_BYTES * FileSpace.PAGE_BYTES;

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Puts the pages ahead of the log's end into the page cache, so that appends do not wait for them. Where the
@@ -22,6 +23,7 @@ import org.agrona.CloseHelper;
  * <p>The kernel tracks and flushes a mapped file in folios, which are groups of pages. Single pages keep small flushes
  * small. After a large batch, the new pages are grouped, which halves the kernel's work.
  */
+@NullUnmarked
 final class PagePreparer implements AutoCloseable {
     /** The folio size after batches that are at least this large. Larger folios save no more CPU time. */
     static final int FOLIO_BYTES = 32 * 1024;

@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
+
 import java.io.IOException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -18,6 +20,7 @@ import picocli.CommandLine.Spec;
         description = "Measures quorumlog, Kafka and Redis in turn, with three nodes each. Prints their configuration,"
                 + " and throughput, latency, failover time and memory as ratios.",
         sortOptions = false)
+@NullMarked
 final class CompareMain implements Callable<Integer> {
     private static final double NS_PER_S = 1e9;
 

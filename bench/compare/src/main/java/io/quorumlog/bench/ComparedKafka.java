@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
+
 import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
 
 /** Three Kafka nodes with two topics, of which one flushes. They share the brokers, and so the JVMs' warm-up. */
+@NullMarked
 final class ComparedKafka implements ComparedCluster {
     private static final String FLUSHING = "Kafka, flushing";
     private static final String NOT_FLUSHING = "Kafka, not flushing";

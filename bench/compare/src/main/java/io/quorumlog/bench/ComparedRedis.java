@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
+
 import io.quorumlog.bench.cluster.NodeQuery;
 import io.quorumlog.bench.cluster.ProcessGroup;
 import io.quorumlog.codec.resp.Reply;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** A Redis primary and two replicas (ids 1 to 3), and three Sentinels (ids 4 to 6). */
+@NullMarked
 final class ComparedRedis implements ComparedCluster {
     /** The name of the stream, and the Sentinels' name for the primary. */
     static final String LOG = "log";

@@ -1,5 +1,7 @@
 package io.quorumlog.bench;
 
+import org.jspecify.annotations.NullMarked;
+
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -21,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * Appends with XADD, and counts an entry as acknowledged when a replica has it. WAIT blocks its connection, so one WAIT
  * per entry would prevent pipelining. Instead, the entries that arrive during one WAIT share the next.
  */
+@NullMarked
 final class RedisAppender implements ComparedCluster.Client {
     static final int RECONNECT_MS = 10;
 

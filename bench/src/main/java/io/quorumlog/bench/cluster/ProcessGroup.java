@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * The numbered processes of a cluster, with a new directory for their data and output. {@link ProcessGuard} ends them
  * and deletes the directory. One thread.
  */
+@NullUnmarked
 public final class ProcessGroup implements AutoCloseable {
     private static final int PATIENCE_S = 60;
     private static final int PAUSE_MS = 20;

@@ -5,8 +5,10 @@ import io.quorumlog.client.internal.Requests;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /** Writes rising sequence numbers into a buffer of APPENDONCE requests. All numbers have ten digits. */
+@NullMarked
 final class WriterNumbers {
     private static final long FIRST = 1_000_000_000;
     private static final int DIGITS = 10;

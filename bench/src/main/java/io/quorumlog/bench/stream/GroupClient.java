@@ -11,10 +11,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
 
 /** A connection to quorumlog or Redis that works with one stream and its consumer group. An error reply is an exception. */
-@NullMarked
 final class GroupClient implements AutoCloseable {
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
 

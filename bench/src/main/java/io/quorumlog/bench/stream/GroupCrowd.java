@@ -7,10 +7,8 @@ import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.NullMarked;
 
 /** A thousand consumers, each of its own empty stream, that are either all blocked or not connected. */
-@NullMarked
 final class GroupCrowd implements AutoCloseable {
     private static final int CONSUMERS = 1000;
     private static final long PAUSE_MS = 5;

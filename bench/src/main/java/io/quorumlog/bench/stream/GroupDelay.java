@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.DoubleStream;
-import org.jspecify.annotations.NullMarked;
 
 /** Times one message at a time, from sending its XADD until a blocked consumer has it, and for comparison a plain APPEND. */
-@NullMarked
 final class GroupDelay implements AutoCloseable {
     private static final String STREAM = "delay";
     private static final byte[] APPEND = Requests.of("APPEND", StreamLoad.PAYLOAD);

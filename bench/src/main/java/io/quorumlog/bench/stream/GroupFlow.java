@@ -15,13 +15,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * A producer and four consumers of one group. The producer waits for the replies to each pipeline. A consumer reads up to
  * 100 messages, acknowledges them with one XACK, and waits for that reply. A turn lasts until all its messages are acknowledged.
  */
-@NullMarked
 final class GroupFlow implements Series.Workload, AutoCloseable {
 
     private static final int CONSUMERS = 4;

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.agrona.CloseHelper;
-import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -29,7 +28,6 @@ import picocli.CommandLine.Mixin;
             "The rows 1000 and 100 are lengths of the producer's pipeline."
         },
         sortOptions = false)
-@NullMarked
 final class GroupsMain implements Callable<Integer> {
     private static final List<String> ROWS = List.of("1000", "100", "delay", "blocked");
 

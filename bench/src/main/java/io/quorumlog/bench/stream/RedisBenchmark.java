@@ -11,10 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.NullMarked;
 
 /** One load that {@code redis-benchmark} sends to one system. */
-@NullMarked
 final class RedisBenchmark implements Series.Workload {
 
     private static final String PROGRAM = "redis-benchmark";

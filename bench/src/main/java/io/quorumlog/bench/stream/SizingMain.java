@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -40,7 +39,6 @@ import picocli.CommandLine.Spec;
                     + " the latency of XRANGE. Then reads a rare stream in a large log, with nothing in the page cache."
         },
         sortOptions = false)
-@NullMarked
 final class SizingMain implements Callable<Integer> {
     private static final String VALUE = "v".repeat(100);
     private static final int PIPELINE = 4000;

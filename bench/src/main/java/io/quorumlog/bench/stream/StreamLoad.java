@@ -2,7 +2,6 @@ package io.quorumlog.bench.stream;
 
 import io.quorumlog.bench.Contender;
 import java.util.List;
-import org.jspecify.annotations.NullMarked;
 
 /**
  * A row of {@code scripts/bench streams}.
@@ -11,7 +10,6 @@ import org.jspecify.annotations.NullMarked;
  * @param messages how many the stream {@link #FILLED} has beforehand, with the IDs from 1 on
  * @param isComparedWithAppend whether APPEND also takes turns, with the same options
  */
-@NullMarked
 record StreamLoad(
         String name, String title, String options, String command, int messages, boolean isComparedWithAppend) {
     static final String PAYLOAD = "x".repeat(Contender.PAYLOAD_BYTES);

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,7 +23,6 @@ import picocli.CommandLine.Mixin;
                     + " confidence interval."
         },
         sortOptions = false)
-@NullMarked
 final class StreamsMain implements Callable<Integer> {
     private static final int FILL_PIPELINE = 1000;
     private static final List<String> ROWS =

@@ -35,11 +35,13 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A certificate and its P-256 key. Bouncy Castle only encodes them. It is not registered as a security provider, so the
  * code under test uses the JDK's cryptography, as in production.
  */
+@NullMarked
 record Credential(X509CertificateHolder certificate, PrivateKey key) {
     static Credential selfSigned(final String commonName, final int days, final String... extensions) {
         final KeyPair keys = newKeys();

@@ -11,8 +11,10 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.jspecify.annotations.NullMarked;
 
 /** Parses the part of OpenSSL's notation for certificate extensions that tests use, and refuses the rest. */
+@NullMarked
 final class ExtensionLine {
     private static final Map<String, Integer> NAME_TYPES =
             Map.of("DNS", GeneralName.dNSName, "IP", GeneralName.iPAddress);

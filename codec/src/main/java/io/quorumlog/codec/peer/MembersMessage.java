@@ -3,6 +3,7 @@ package io.quorumlog.codec.peer;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.record.MembersEntry;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * The newest committed membership that the sender knows. It tells a member that is behind whom to connect to. The Raft
@@ -15,6 +16,7 @@ import org.agrona.MutableDirectBuffer;
  *  +--------+---------------+----------------
  * </pre>
  */
+@NullMarked
 public final class MembersMessage extends PeerMessage {
     private static final int INDEX_OFFSET = HEADER_LENGTH;
     /** Bytes before the entry's payload. */

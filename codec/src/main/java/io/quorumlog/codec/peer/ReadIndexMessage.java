@@ -1,6 +1,7 @@
 package io.quorumlog.codec.peer;
 
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * A follower's request for the leader's commit index, or the reply (thesis 6.4). The Raft core never sees it, and its
@@ -15,6 +16,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * The reply repeats the request's {@code id}. {@code index} is zero in a request.
  */
+@NullMarked
 public final class ReadIndexMessage extends PeerMessage {
     private static final int ID_OFFSET = HEADER_LENGTH;
     private static final int INDEX_OFFSET = ID_OFFSET + Long.BYTES;

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterIdHigh replaces the upper half of the cluster ID after recovery from a lost majority; otherwise 0
  * @param removed the IDs of all former members, which are never used again
  */
+@NullMarked
 public record MembersEntry(long clusterIdHigh, List<Member> members, List<Integer> removed) {
     public static final int MAX_ID = 65_535;
     /** Nine voters, and two more while they join or replace others. */

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Iterates over the effects in the payload of a {@link RecordKind#TABLE} entry. All numbers are little-endian.
@@ -16,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@code lastClientIndex} is the index of the last client entry before this entry, so that the log needs no list of its
  * table entries.
  */
+@NullMarked
 public final class TableEntry {
     /** Inserts or replaces a row. */
     public static final byte PUT = 1;

@@ -2,8 +2,10 @@ package io.quorumlog.codec.text;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** Checks the syntax of {@code host:port} without resolving the host. */
+@NullMarked
 public final class Addresses {
     /** The longest host name with its final dot, a colon and a port. */
     public static final int MAX_LENGTH = 260;
