@@ -29,6 +29,11 @@ public final class PeerDirectory {
     private int version;
     private boolean usesOnlySetting;
 
+    /** The membership at startup, if the setting lists all its members, and this node and another one elsewhere. */
+    private @Nullable Membership copied;
+
+    private int[] displacedIds = {};
+
     /** Starts with the {@code cluster} setting. */
     public PeerDirectory(final int self, final Membership configured, final List<Member> configuredAddresses) {
         this.self = self;
@@ -92,14 +97,31 @@ public final class PeerDirectory {
      * the original's place nor sends clients to the original's cluster.
      */
     public void onStart(final boolean isBlank) {
-        final Member own = memberOf(members, self);
-        usesOnlySetting = members.isChanged()
-                && (isBlank || own == null || !ownAddresses().matches(NodeAddresses.of(own)));
+        if (members.isChanged()) {
+            displacedIds = configured.ids().filter(this::isDisplaced).toArray();
+            usesOnlySetting = isBlank || isDisplaced(self);
+            final boolean listsAll = members.ids().allMatch(id -> configuredMember(id) != null);
+            copied =
+                    listsAll && members.contains(self) && isDisplaced(self) && displacedIds.length > 1 ? members : null;
+        }
     }
 
-    /** A leader has contacted this node, or this node leads. */
-    public void onLeader() {
-        if (usesOnlySetting) {
+    private boolean isDisplaced(final int id) {
+        final Member inLog = memberOf(members, id);
+        final Member inSetting = configuredMember(id);
+        return inLog == null
+                || inSetting == null
+                || !NodeAddresses.of(inSetting).matches(NodeAddresses.of(inLog));
+    }
+
+    /**
+     * A leader has contacted this node, or this node leads. Copies of several members can elect one of themselves, so
+     * such a leader counts only once it has changed the membership, as it does when a cluster has moved.
+     */
+    public void onLeader(final int leaderId) {
+        final boolean mayBeCopy =
+                copied != null && copied.index() == members.index() && contains(displacedIds, leaderId);
+        if (usesOnlySetting && !mayBeCopy) {
             usesOnlySetting = false;
             version++;
         }
@@ -171,7 +193,14 @@ public final class PeerDirectory {
 
     /** A node's addresses and role, from the newest membership that names it or else from the setting; null if unknown. */
     public @Nullable Member member(final int id) {
-        return usesOnlySetting ? configuredMember(id) : newestMember(id);
+        final Member newest = newestMember(id);
+        if (!usesOnlySetting || newest == null) {
+            return newest;
+        }
+        final Member listed = configuredMember(id);
+        return listed == null
+                ? null
+                : new Member(id, newest.isLearner(), newest.replaces(), listed.peerAddress(), listed.clientAddress());
     }
 
     private @Nullable Member newestMember(final int id) {

@@ -217,7 +217,7 @@ public final class Replica implements ReplicaPort {
 
     private void followMembership() {
         if (raft.leaderId() != Raft.NONE) {
-            directory.onLeader();
+            directory.onLeader(raft.leaderId());
         }
         if (membershipTracker.update()) {
             peers.onMembership();

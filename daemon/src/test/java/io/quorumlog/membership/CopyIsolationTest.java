@@ -39,7 +39,7 @@ class CopyIsolationTest {
         assertEquals(List.of("one:7500"), directory.admittedAddresses(1));
         final int version = directory.version();
 
-        directory.onLeader();
+        directory.onLeader(1);
 
         assertEquals(List.of("one:7500"), directory.peerAddresses(1));
         assertNotEquals(version, directory.version());
@@ -49,5 +49,24 @@ class CopyIsolationTest {
     @ValueSource(strings = {"three", "THREE."})
     void restartedMemberDialsTheAddressesInItsLog(final String host) {
         assertEquals(List.of("one:7500"), start(host, false).peerAddresses(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void copiesOfAllMembersUseTheirSettingUntilTheMembershipChanges(final int leader) {
+        final List<Member> copies = List.of(member(1, "a"), member(2, "b"), member(3, "c"));
+        final PeerDirectory directory = new PeerDirectory(3, Membership.of(1, 2, 3), copies);
+        directory.onLog(LOGGED, LOGGED);
+        directory.onStart(false);
+
+        directory.onLeader(leader);
+        assertEquals(List.of("a:7500"), directory.peerAddresses(1));
+        assertEquals(member(1, "a"), directory.member(1));
+
+        final Membership changed = Membership.of(
+                new MembersEntry(0, List.of(member(1, "d"), member(2, "b"), member(3, "c")), List.of()), 21);
+        directory.onLog(changed, changed);
+        directory.onLeader(leader);
+        assertEquals(member(1, "d"), directory.member(1));
     }
 }
