@@ -49,6 +49,9 @@
     <test.forks>2</test.forks>
     <!-- Most unit tests end before the optimizing compiler (level 4) has repaid its CPU time. -->
     <test.jit.level>1</test.jit.level>
+    <!-- Class-data archives for the released daemons, which the default tier starts too rarely to repay them. -->
+    <test.archives>false</test.archives>
+    <test.heap>1g</test.heap>
     <!-- With -Dtest or -Dit.test, the other modules have no test of that name. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -127,7 +130,7 @@
     <error-prone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*|.*/io/(${lint.exemptions})[.]java -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.flags>
 
     <!-- All flags of a test JVM. -->
-    <jvm.test.flags>-ea -Xmx1g ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
+    <jvm.test.flags>-ea -Xmx${test.heap} ${jvm.module.flags} ${jvm.jdk.flags} ${jvm.chronicle.flags}</jvm.test.flags>
   </properties>
 
   <dependencyManagement>
@@ -530,6 +533,7 @@
             <systemPropertyVariables>
               <quorumlog.root>${maven.multiModuleProjectDirectory}</quorumlog.root>
               <quorumlog.version>${project.version}</quorumlog.version>
+              <quorumlog.test.archives>${test.archives}</quorumlog.test.archives>
               <quorumlog.daemon.jar>${maven.multiModuleProjectDirectory}/daemon/target/quorumlog-daemon.jar</quorumlog.daemon.jar>
               <quorumlog.client.jar>${maven.multiModuleProjectDirectory}/client/cli/target/quorumlog-client.jar</quorumlog.client.jar>
             </systemPropertyVariables>
@@ -655,6 +659,7 @@
       <id>full</id>
       <properties>
         <excludedGroups></excludedGroups>
+        <test.archives>true</test.archives>
       </properties>
     </profile>
     <profile>

@@ -100,6 +100,29 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Runs after the jar is built. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>${project.basedir}/../../daemon/src/build/ArchiveClasses.java</argument>
+                <argument>${project.basedir}/../../scripts/client</argument>
+                <argument>${project.build.directory}/${runnable.jar}</argument>
+                <argument>${project.build.directory}/quorumlog-client-java${java.specification.version}.jsa</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>What a node itself could write at its end (JEP 350) has no classes from before Java 6, and picocli's are all of those.
  *
- * <p>Arguments: {@code scripts/node}, the node's jar, the archive to write.
+ * <p>Arguments: {@code scripts/node} or {@code scripts/client}, its jar, the archive to write.
  */
 final class ArchiveClasses {
     private static final long PATIENCE_S = 60;
@@ -42,17 +42,43 @@ final class ArchiveClasses {
         final Path directory = Files.createTempDirectory("quorumlog-archive");
         try {
             final Path classes = directory.resolve("classes");
-            list(script, classes, directory);
+            if (script.endsWith("client")) {
+                listClient(script, classes, directory);
+            } else {
+                listNode(script, classes, directory);
+            }
             addOwn(jar, classes);
             write(jar, classes, archive, directory);
         } catch (IOException e) {
-            System.out.println("no class archive, nodes start slower: " + e.getMessage() + "; " + lastLine(directory));
+            System.out.println("no class archive, so starts are slower: " + e.getMessage() + "; " + lastLine(directory));
         } finally {
             delete(directory);
         }
     }
 
-    private static void list(final Path script, final Path classes, final Path directory)
+    /** Sends one command to a port that never answers. */
+    private static void listClient(final Path script, final Path classes, final Path directory)
+            throws IOException, InterruptedException {
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+            final ProcessBuilder builder = new ProcessBuilder(
+                    script.toString(), "--servers=127.0.0.1:" + silent.getLocalPort(), "--timeout=0.3", "append", "x");
+            final Process client = startListing(builder, classes, directory);
+            if (!client.waitFor(PATIENCE_S, TimeUnit.SECONDS) || !Files.exists(classes)) {
+                client.destroyForcibly();
+                throw new IOException("the client listed no classes");
+            }
+        }
+    }
+
+    private static Process startListing(final ProcessBuilder builder, final Path classes, final Path directory)
+            throws IOException {
+        builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_OPTS", "-XX:DumpLoadedClassList=" + classes);
+        return start(builder, directory);
+    }
+
+    private static void listNode(final Path script, final Path classes, final Path directory)
             throws IOException, InterruptedException {
         final int peerPort = freePort();
         final int clientPort = freePort();
@@ -62,10 +88,7 @@ final class ArchiveClasses {
                 "--cluster=1=127.0.0.1:" + peerPort + ":" + clientPort,
                 "--data-dir=" + directory.resolve("data"),
                 "--election-timeout-ms=100");
-        builder.environment().keySet().removeIf(name -> name.startsWith("QUORUMLOG_"));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("JAVA_OPTS", "-XX:DumpLoadedClassList=" + classes);
-        final Process node = start(builder, directory);
+        final Process node = startListing(builder, classes, directory);
         try {
             use(node, clientPort);
             node.destroy();

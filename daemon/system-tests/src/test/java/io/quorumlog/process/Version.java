@@ -1,5 +1,7 @@
 package io.quorumlog.process;
 
+import java.nio.file.StandardOpenOption;
+import java.nio.channels.FileChannel;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.NodeProcess;
@@ -105,7 +107,8 @@ public final class Version {
                         home.resolve("lib") + " is missing; mvn process-test-resources makes it");
             }
             final Path root = unpackOnce(RELEASES.resolve(commit).resolve("program.zip"), home);
-            try (Stream<Path> files = Files.walk(root)) {
+            if (Boolean.getBoolean("quorumlog.test.archives")) { archiveClassesOnce(root); }
+try (Stream<Path> files = Files.walk(root)) {
                 final Path library = files.filter(file -> file.endsWith("quorumlog-client.jar"))
                         .findFirst()
                         .orElseThrow();
@@ -116,7 +119,20 @@ public final class Version {
         }
     }
 
-    /** Another test's process may do the same at the same time, or run from what is there: so it appears as a whole. */
+    /** Writes the class-data archive that the release's own build would have left for its {@code scripts/node}. */
+private static synchronized void archiveClassesOnce(final Path root) throws IOException {
+final Path jar = root.resolve("daemon/target/quorumlog-daemon.jar");
+final Path archive = jar.resolveSibling("quorumlog-daemon-java" + Runtime.version().feature() + ".jsa");
+try (FileChannel lock = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+lock.lock();
+if (!Files.exists(archive)) {
+final Process tool = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", ROOT.resolve("daemon/src/build/ArchiveClasses.java").toString(), root.resolve("scripts/node").toString(), jar.toString(), archive.toString()).redirectErrorStream(true).start();
+tool.getInputStream().transferTo(System.out);
+}
+}
+}
+
+/** Another test's process may do the same at the same time, or run from what is there: so it appears as a whole. */
     private static Path unpackOnce(final Path archive, final Path home) throws IOException {
         final CRC32 sum = new CRC32();
         sum.update(Files.readAllBytes(archive));
