@@ -16,7 +16,7 @@
 
   <properties>
     <!-- These tests mostly wait for timeouts. -->
-    <test.forks>3</test.forks>
+    <test.forks>5</test.forks>
   </properties>
 
   <dependencies>

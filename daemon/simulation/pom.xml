@@ -18,9 +18,9 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- These tests only compute. -->
-    <test.forks>2</test.forks>
-    <test.jit.level>4</test.jit.level>
+    <!-- A few seeds with consumer groups need more than 1 GB. -->
+    <test.heap>2g</test.heap>
+    <skipSimulation>${skipTests}</skipSimulation>
   </properties>
 
   <dependencies>
@@ -69,6 +69,13 @@
       </testResource>
     </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skipTests>${skipSimulation}</skipTests>
+        </configuration>
+      </plugin>
       <!-- The system tests check traces of real nodes against the specification. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -84,14 +91,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Each seeded bug loads all classes again, and the optimizing compiler would start over each time. -->
-      <id>full</id>
-      <properties>
-        <test.jit.level>1</test.jit.level>
-      </properties>
-    </profile>
-  </profiles>
 </project>

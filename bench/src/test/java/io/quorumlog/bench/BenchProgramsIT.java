@@ -31,27 +31,31 @@ final class BenchProgramsIT extends BenchScript {
     }
 
     @Test
-    @Tag("faults")
-    void ordinaryClientsAreMeasuredInRatios() {
-        final Outcome outcome =
-                run("clients --redis none --rounds 1 --seconds 0.3 --rows 1,50,tails-0,tails-50".split(" "));
+    void clientsAreComparedWithWritersAndRedis(@TempDir final Path programs) throws IOException {
+        assumeTrue(Files.isExecutable(REDIS), "Redis is not installed");
+        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
+
+        final Outcome outcome = run(
+                "clients",
+                "--redis=" + server,
+                "--writers",
+                "--rounds=1",
+                "--seconds=0.3",
+                "--warm-up=0",
+                "--rows=1,50,pipeline,tails-0,tails-50");
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(
                 outcome.output()
                         .matches("(?s).*50 clients.*bare fdatasync .* relative to this: rate \\d.* no tails: \\d.*"),
                 outcome.output());
+        assertTrue(outcome.output().matches("(?s).*APPENDONCE [^\\n]* relative to this: rate \\d.*"), outcome.output());
+        assertTrue(
+                outcome.output()
+                        .matches(
+                                "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
+                outcome.output());
         assertEquals(List.of(), left(), outcome.output());
-    }
-
-    @Test
-    @Tag("faults")
-    void writersAreComparedWithPlainAppends() {
-        final Outcome outcome =
-                run("clients --redis none --rounds 1 --seconds 0.3 --rows pipeline --writers".split(" "));
-
-        assertEquals(0, outcome.status(), outcome.output());
-        assertTrue(outcome.output().matches("(?s).*APPENDONCE .* relative to this: rate \\d.*"), outcome.output());
     }
 
     @Test
@@ -71,23 +75,6 @@ final class BenchProgramsIT extends BenchScript {
 
         assertEquals(0, outcome.status(), outcome.output());
         assertTrue(outcome.output().matches("(?s).*\\| `TAIL` \\| [1-9][\\d,]+ \\(.*"), outcome.output());
-        assertEquals(List.of(), left(), outcome.output());
-    }
-
-    @Test
-    void redisTakesItsTurns(@TempDir final Path programs) throws IOException {
-        assumeTrue(Files.isExecutable(REDIS), "Redis is not installed");
-        final Path server = Files.createSymbolicLink(programs.resolve("redis-server"), REDIS);
-
-        final Outcome outcome =
-                run("clients", "--redis=" + server, "--rounds=1", "--seconds=0.3", "--rows=50,tails-50");
-
-        assertEquals(0, outcome.status(), outcome.output());
-        assertTrue(
-                outcome.output()
-                        .matches(
-                                "(?s).*redis-server .* rate \\d.*50 tails.*redis-server .* relative to this: p50 \\d.*"),
-                outcome.output());
         assertEquals(List.of(), left(), outcome.output());
     }
 

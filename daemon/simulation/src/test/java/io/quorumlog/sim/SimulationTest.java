@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the simulation over fixed seeds; {@code scripts/simulate} runs others, and single ones. */
 class SimulationTest {
@@ -19,7 +21,7 @@ class SimulationTest {
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
     private static final int FURTHER_TRANSACTION_SEEDS = 72;
-    /** The next one, 58,068, needs more heap than a test has. */
+
     private static final int FURTHER_GROUP_SEEDS = 58;
 
     /** Takes the seeds that follow those of {@link #allInvariantsHoldWhateverHappens}. */
@@ -56,6 +58,13 @@ class SimulationTest {
         final Tally tally = runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS + 1, FURTHER_GROUP_SEEDS);
         tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS + 1, FURTHER_TRANSACTION_SEEDS));
         assertTrue(tally.events() > 1_000 * (FURTHER_GROUP_SEEDS + FURTHER_TRANSACTION_SEEDS));
+    }
+
+    /** Release 0.1 started on files with an uncommitted LEVEL entry in the first. No leader was elected in the second. */
+    @ParameterizedTest
+    @ValueSource(longs = {1_798_441_247, 1_910_012_789})
+    void allInvariantsHoldInSeedsThatFoundBugs(final long seed) {
+        assertTrue(run(seed, seed).events() > 1_000);
     }
 
     private static Tally runAfter(final long seed, final int seeds) {

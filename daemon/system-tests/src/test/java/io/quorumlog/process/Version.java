@@ -1,7 +1,5 @@
 package io.quorumlog.process;
 
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.FileChannel;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.processes.FileTree;
 import io.quorumlog.processes.NodeProcess;
@@ -11,11 +9,13 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,8 +107,10 @@ public final class Version {
                         home.resolve("lib") + " is missing; mvn process-test-resources makes it");
             }
             final Path root = unpackOnce(RELEASES.resolve(commit).resolve("program.zip"), home);
-            if (Boolean.getBoolean("quorumlog.test.archives")) { archiveClassesOnce(root); }
-try (Stream<Path> files = Files.walk(root)) {
+            if (Boolean.getBoolean("quorumlog.test.archives")) {
+                archiveClassesOnce(root);
+            }
+            try (Stream<Path> files = Files.walk(root)) {
                 final Path library = files.filter(file -> file.endsWith("quorumlog-client.jar"))
                         .findFirst()
                         .orElseThrow();
@@ -120,19 +122,29 @@ try (Stream<Path> files = Files.walk(root)) {
     }
 
     /** Writes the class-data archive that the release's own build would have left for its {@code scripts/node}. */
-private static synchronized void archiveClassesOnce(final Path root) throws IOException {
-final Path jar = root.resolve("daemon/target/quorumlog-daemon.jar");
-final Path archive = jar.resolveSibling("quorumlog-daemon-java" + Runtime.version().feature() + ".jsa");
-try (FileChannel lock = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-lock.lock();
-if (!Files.exists(archive)) {
-final Process tool = new ProcessBuilder(System.getProperty("java.home") + "/bin/java", ROOT.resolve("daemon/src/build/ArchiveClasses.java").toString(), root.resolve("scripts/node").toString(), jar.toString(), archive.toString()).redirectErrorStream(true).start();
-tool.getInputStream().transferTo(System.out);
-}
-}
-}
+    private static synchronized void archiveClassesOnce(final Path root) throws IOException {
+        final Path jar = root.resolve("daemon/target/quorumlog-daemon.jar");
+        final Path archive =
+                jar.resolveSibling("quorumlog-daemon-java" + Runtime.version().feature() + ".jsa");
+        try (FileChannel lock =
+                FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!Files.exists(archive)) {
+                final Process tool = new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                ROOT.resolve("daemon/src/build/ArchiveClasses.java")
+                                        .toString(),
+                                root.resolve("scripts/node").toString(),
+                                jar.toString(),
+                                archive.toString())
+                        .redirectErrorStream(true)
+                        .start();
+                tool.getInputStream().transferTo(System.out);
+            }
+        }
+    }
 
-/** Another test's process may do the same at the same time, or run from what is there: so it appears as a whole. */
+    /** Another test's process may do the same at the same time, or run from what is there: so it appears as a whole. */
     private static Path unpackOnce(final Path archive, final Path home) throws IOException {
         final CRC32 sum = new CRC32();
         sum.update(Files.readAllBytes(archive));
