@@ -71,6 +71,12 @@ public final class Admission {
                     && consensus.reachableLeaderId() == 0) {
                 return null;
             }
+            if (consensus.leaderId() == 0 && consensus.nowNs() < request.retriesEndNs) {
+                return Outcome.POLL; // The request may have caused a transfer, whose winner will be known soon.
+            }
+            if (command == Command.TRANSFER || consensus.nowNs() < request.retriesEndNs) {
+                return context.fail(context.node().notLeader()); // Unlike a redirect, this keeps a library connected.
+            }
             return level >= Level.STREAMS ? context.redirectAfterElection() : context.redirect();
         }
         // A membership change waits for the commit of its level by itself.

@@ -206,7 +206,7 @@ public final class ArgumentCursor implements IdCursor {
         return start() + request.argumentLength(position);
     }
 
-    private boolean startsWith(final char symbol) {
+    boolean startsWith(final char symbol) {
         return end() > start() && request.buffer().getByte(start()) == symbol;
     }
 

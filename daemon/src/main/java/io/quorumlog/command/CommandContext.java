@@ -129,12 +129,6 @@ public final class CommandContext {
         return output.isOverfull() ? Outcome.AFTER_OUTPUT_DRAINS : Outcome.TAKEN;
     }
 
-    /** Answers OK. Not for pipelined commands, which may have to wait for their turn. */
-    public Outcome ok() {
-        replies.ok();
-        return Outcome.TAKEN;
-    }
-
     /** Answers with an error, in request order. */
     public Outcome fail(final String error) {
         final Outcome turn = replyTurn();
@@ -224,10 +218,20 @@ public final class CommandContext {
         return request.isRetry ? request.firstSeenNs : ports.consensus().nowNs();
     }
 
+    /** Whether the request may wait for an obstacle to pass: for as long as a transfer may take, from the first call. */
+    public boolean mayRetry() {
+        final long nowNs = ports.consensus().nowNs();
+        if (request.retriesEndNs == Long.MIN_VALUE) {
+            request.retriesEndNs = nowNs + node.transferTimeoutNs();
+        }
+        return nowNs < request.retriesEndNs;
+    }
+
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
         if (isTaken) {
             request.freshRead = 0;
+            request.retriesEndNs = Long.MIN_VALUE;
             request.restart();
         } else {
             request.firstSeenNs = arrivedNs();

@@ -15,7 +15,7 @@ public final class NodeContext {
     private final Traffic traffic = new Traffic();
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
     private final LogRecord view = new LogRecord();
-    private final ReadOptions readOptions = new ReadOptions();
+
     private final ReadMemory readMemory = new ReadMemory();
     // Watches and open transactions have no time limit, so they must not use what more important requests need.
     private final ReadMemory watchMemory = new ReadMemory();
@@ -93,11 +93,6 @@ public final class NodeContext {
     /** A flyweight for reading entries, valid during one call. */
     public LogRecord view() {
         return view;
-    }
-
-    /** Holds the options of the request that is being parsed. */
-    public ReadOptions readOptions() {
-        return readOptions;
     }
 
     /** The client address of the current leader, or of the last one during an election; null if none was ever known. */

@@ -1,9 +1,7 @@
 package io.quorumlog.command;
 
 import io.quorumlog.codec.server.Request;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments of a READ, {@code from [COUNT n] [BLOCK ms] [FRESH] [ALL]}, the options in any order and case, each once at most;
@@ -12,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReadOptions {
     private static final long DEFAULT_COUNT = 100;
     private static final long NOT_GIVEN = -1;
-    private static final byte[] COUNT = "COUNT".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] BLOCK = "BLOCK".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] FRESH = "FRESH".getBytes(StandardCharsets.US_ASCII);
-
-    private static final byte[] ALL = "ALL".getBytes(StandardCharsets.US_ASCII);
 
     /** What {@link #from()} means. */
     public enum Start {
@@ -34,99 +27,73 @@ public final class ReadOptions {
     private long count;
     private long blockMs;
 
-    /** Returns the error, or null if the arguments are valid. */
-    public @Nullable String parse(final Request request) {
+    /** Parses READ or TAIL. */
+    public void parse(final ArgumentCursor arguments) {
         count = NOT_GIVEN;
         blockMs = NOT_GIVEN;
         isFresh = false;
         isAll = false;
-        String refusal = parseStart(request);
-        int word = 2;
-        while (refusal == null && word < request.argumentCount()) {
-            if (isFresh(request, word)) {
-                refusal = isFresh ? "ERR FRESH is given twice" : null;
+        parseStart(arguments);
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.FRESH)) {
+                arguments.require(!isFresh, "ERR FRESH is given twice");
                 isFresh = true;
-                word++;
-            } else if (isAll(request, word)) {
-                refusal = isAll ? "ERR ALL is given twice" : null;
+            } else if (arguments.accept(Keyword.ALL)) {
+                arguments.require(!isAll, "ERR ALL is given twice");
                 isAll = true;
-                word++;
+            } else if (arguments.accept(Keyword.COUNT)) {
+                // COUNT 0 asks for nothing, and with BLOCK it would wait for nothing.
+                count = value(arguments, "COUNT", count, 1);
+            } else if (arguments.accept(Keyword.BLOCK)) {
+                blockMs = value(arguments, "BLOCK", blockMs, 0);
             } else {
-                refusal = parseOption(request, word);
-                word += 2;
+                unknown(arguments, "'read': expected COUNT n, BLOCK ms or FRESH");
             }
         }
-        return refusal;
     }
 
-    public static boolean isFresh(final Request request, final int word) {
-        return request.argumentEqualsIgnoreCase(word, FRESH);
-    }
-
-    public static boolean isAll(final Request request, final int word) {
-        return request.argumentEqualsIgnoreCase(word, ALL);
-    }
-
-    private @Nullable String parseStart(final Request request) {
-        final byte first = request.argumentLength(1) == 0 ? 0 : request.buffer().getByte(request.argumentOffset(1));
-        if (first == '$' && request.argumentLength(1) == 1) {
+    private void parseStart(final ArgumentCursor arguments) {
+        final Request request = arguments.request();
+        if (arguments.accept('$')) {
             start = Start.END;
-            return null;
-        }
-        start = first == '@' ? Start.TIME : Start.INDEX;
-        from = request.argumentAsLong(1, start == Start.TIME ? 1 : 0);
-        if (from != Request.NOT_A_NUMBER) {
-            return null;
-        }
-        return start == Start.TIME
-                ? "ERR @ must be followed by milliseconds since the Unix epoch, not '" + request.echo(1) + "'"
-                : Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE);
-    }
-
-    /** Returns the error, or null if the arguments are valid. */
-    public @Nullable String parseEvents(final Request request) {
-        final int count = request.argumentCount();
-        final boolean isFromGiven = count > 1 && !request.argumentEqualsIgnoreCase(1, BLOCK);
-        from = isFromGiven ? request.argumentAsLong(1) : 0;
-        blockMs = NOT_GIVEN;
-        if (from == Request.NOT_A_NUMBER) {
-            return Errors.notInRange("from", request, 1, 0, Long.MAX_VALUE);
-        }
-        final int option = isFromGiven ? 2 : 1;
-        if (option == count) {
-            return null;
-        }
-        if (!request.argumentEqualsIgnoreCase(option, BLOCK) || option + 2 < count) {
-            final int unknown = request.argumentEqualsIgnoreCase(option, BLOCK) ? option + 2 : option;
-            return "ERR unknown option '" + request.echo(unknown) + "' for 'events': expected BLOCK ms";
-        }
-        return parseOption(request, option);
-    }
-
-    private @Nullable String parseOption(final Request request, final int word) {
-        final boolean isCount = request.argumentEqualsIgnoreCase(word, COUNT);
-        if (!isCount && !request.argumentEqualsIgnoreCase(word, BLOCK)) {
-            return "ERR unknown option '" + request.echo(word) + "' for 'read': expected COUNT n, BLOCK ms or FRESH";
-        }
-        final String name = isCount ? "COUNT" : "BLOCK";
-        if (word + 1 == request.argumentCount()) {
-            return "ERR " + name + " must be followed by a number";
-        }
-        if ((isCount ? count : blockMs) != NOT_GIVEN) {
-            return "ERR " + name + " is given twice";
-        }
-        // COUNT 0 asks for nothing, and with BLOCK it would wait for nothing.
-        final int least = isCount ? 1 : 0;
-        final long value = request.argumentAsLong(word + 1);
-        if (value < least) {
-            return Errors.notInRange(name, request, word + 1, least, Long.MAX_VALUE);
-        }
-        if (isCount) {
-            count = value;
+        } else if (arguments.startsWith('@')) {
+            start = Start.TIME;
+            from = request.argumentAsLong(arguments.skip(), 1);
+            if (from == Request.NOT_A_NUMBER) {
+                arguments.fail(
+                        "ERR @ must be followed by milliseconds since the Unix epoch, not '" + request.echo(1) + "'");
+            }
         } else {
-            blockMs = value;
+            start = Start.INDEX;
+            from = arguments.number("from", 0, Long.MAX_VALUE);
         }
-        return null;
+    }
+
+    public void parseEvents(final ArgumentCursor arguments) {
+        final boolean hasFrom = arguments.hasNext() && !Keyword.BLOCK.isAt(arguments.request(), 1);
+        from = hasFrom ? arguments.number("from", 0, Long.MAX_VALUE) : 0;
+        blockMs = NOT_GIVEN;
+        if (arguments.accept(Keyword.BLOCK, 2)) {
+            arguments.skip();
+        } else if (arguments.accept(Keyword.BLOCK)) {
+            blockMs = value(arguments, "BLOCK", blockMs, 0);
+        }
+        if (arguments.hasNext()) {
+            unknown(arguments, "'events': expected BLOCK ms");
+        }
+    }
+
+    private static long value(final ArgumentCursor arguments, final String name, final long earlier, final int least) {
+        if (arguments.hasNext() && earlier == NOT_GIVEN) {
+            return arguments.number(name, least, Long.MAX_VALUE);
+        }
+        arguments.fail("ERR " + name + (arguments.hasNext() ? " is given twice" : " must be followed by a number"));
+        return earlier;
+    }
+
+    private static void unknown(final ArgumentCursor arguments, final String expectation) {
+        arguments.fail(
+                "ERR unknown option '" + arguments.request().echo(arguments.position()) + "' for " + expectation);
     }
 
     /** Index of the first entry, or number of the first event, that is wanted; 0: the first there is. */

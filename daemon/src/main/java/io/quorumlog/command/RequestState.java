@@ -19,6 +19,9 @@ public final class RequestState {
 
     long freshDeadlineNs;
 
+    /** Set by {@link CommandContext#mayRetry}. */
+    long retriesEndNs = Long.MIN_VALUE;
+
     /** Of the last attempt. */
     long term;
 

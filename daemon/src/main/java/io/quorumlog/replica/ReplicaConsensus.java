@@ -163,7 +163,6 @@ final class ReplicaConsensus implements Consensus {
 
     @Override
     public long confirmedRead() {
-
         final long read = raft.confirmedRead();
         trace.onReadConfirmed(read);
         return read;

@@ -6,6 +6,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.NodeContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.admin.ControlCommands;
@@ -46,8 +47,8 @@ import org.jspecify.annotations.NullMarked;
 /** The handler of each command. Those that must not allocate are shared by all connections of a node. */
 @NullMarked
 final class Handlers {
-    /** A command that concerns only its connection or this node, and writes its reply by itself. */
-    private interface OfConnection extends Handler {
+    /** MULTI, EXEC and DISCARD, which take other commands through the stages. */
+    private interface TransactionControl extends Handler {
         Outcome run(Request request, CommandContext context);
 
         @Override
@@ -69,13 +70,17 @@ final class Handlers {
     private final Handler add = new AddCommand();
     private final Handler acknowledge = new AckCommand();
     private final Handler trim = new TrimCommand();
+    private final Handler deleteMessages = new DeleteCommand();
+    private final Handler deleteKeys = new KeyCommands.Delete();
+    private final Handler expire;
     private final Handler read;
     private final Handler exec;
 
     Handlers(final NodeContext node) {
-        read = new ReadCommand.Start(node.readOptions());
+        expire = new ExpiryCommands(node.ports().streams());
+        read = new ReadCommand.Start(new ReadOptions());
         final BiFunction<Command, CommandContext, Handler> all = this::of;
-        exec = (OfConnection) (request, context) -> TransactionCommands.exec(context, all);
+        exec = (TransactionControl) (request, context) -> TransactionCommands.exec(context, all);
     }
 
     Handler of(final Command command, final CommandContext connection) {
@@ -89,7 +94,7 @@ final class Handlers {
             case XADD -> add;
             case XACK -> acknowledge;
             case XTRIM -> trim;
-            case XDEL -> new DeleteCommand();
+            case XDEL -> deleteMessages;
             case XSETID -> new SetIdCommand();
             case XCFGSET -> new ConfigCommand();
             case XRANGE, XREVRANGE -> new RangeCommand();
@@ -100,13 +105,13 @@ final class Handlers {
             case XPENDING -> new PendingCommand();
             case XCLAIM, XAUTOCLAIM -> new ClaimCommand(command == Command.XAUTOCLAIM, connection.streams());
             case XLEN -> KeyCommands::xlen;
-            case DEL, UNLINK -> KeyCommands::del;
+            case DEL, UNLINK -> deleteKeys;
             case EXISTS -> KeyCommands::exists;
             case TYPE -> KeyCommands::type;
             case DBSIZE -> KeyCommands::dbsize;
             case FLUSHDB, FLUSHALL -> new KeyCommands.Flush();
             case SCAN -> new ScanCommand();
-            case EXPIRE, PEXPIRE -> new ExpiryCommands(connection.streams().nowMs());
+            case EXPIRE, PEXPIRE -> expire;
             case TTL, PTTL -> ExpiryCommands::ttl;
             case PERSIST -> ExpiryCommands::persist;
             case WATCH -> new KeyCommands.Watch();
@@ -114,29 +119,28 @@ final class Handlers {
             case WAIT, WAITAOF -> new WaitCommand(connection.consensus().flushedIndex() >= 0);
             case TRIM, LEVEL -> new ControlCommands();
             case TRANSFER -> new TransferCommand.Start();
-            case ADD, REMOVE, REPLACE -> new MembershipCommand.Start();
+            case ADD, REMOVE, REPLACE -> new MembershipCommand();
             case PING, ECHO -> ConnectionCommands::ping;
             case SELECT -> ConnectionCommands::select;
             case EXEC -> exec;
-            case MULTI -> (OfConnection) (request, context) -> TransactionCommands.multi(context);
-            case DISCARD -> (OfConnection) (request, context) -> TransactionCommands.discard(context);
-            case WRITERS -> (OfConnection) WriterCommands::list;
-            case STATUS -> (OfConnection) StatusCommands::status;
-            case INFO -> (OfConnection) StatusCommands::info;
-            case LEADER -> (OfConnection) (request, context) -> StatusCommands.leader(context);
-            case MEMBERS -> (OfConnection) (request, context) -> StatusCommands.members(context);
-            case HELP -> (OfConnection) (request, context) -> StatusCommands.help(context);
-            case METRICS -> (OfConnection) (request, context) -> MetricsCommand.metrics(context);
-            case EVENTS -> (OfConnection) EventsCommand::events;
-            case AUTH -> (OfConnection) ConnectionCommands::auth;
-            case CLIENT -> (OfConnection) ConnectionCommands::client;
-            case COMMAND -> (OfConnection) (request, context) -> ConnectionCommands.command(context);
-            case QUIT -> (OfConnection) (request, context) -> ConnectionCommands.quit(context);
-            case HELLO -> (OfConnection) HelloCommand::hello;
-            case SENTINEL -> (OfConnection) SentinelCommands::sentinel;
-            case ROLE -> (OfConnection) (request, context) -> SentinelCommands.role(context);
-            case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE ->
-                (OfConnection) (request, context) -> Subscriptions.of(context).change(command, request);
+            case MULTI -> (TransactionControl) (request, context) -> TransactionCommands.multi(context);
+            case DISCARD -> (TransactionControl) (request, context) -> TransactionCommands.discard(context);
+            case WRITERS -> WriterCommands::list;
+            case STATUS -> StatusCommands::status;
+            case INFO -> StatusCommands::info;
+            case LEADER -> StatusCommands::leader;
+            case MEMBERS -> StatusCommands::members;
+            case HELP -> StatusCommands::help;
+            case METRICS -> MetricsCommand::metrics;
+            case EVENTS -> new EventsCommand.Start(new ReadOptions());
+            case AUTH -> ConnectionCommands::auth;
+            case CLIENT -> ConnectionCommands::client;
+            case COMMAND -> ConnectionCommands::command;
+            case QUIT -> ConnectionCommands::quit;
+            case HELLO -> HelloCommand::hello;
+            case SENTINEL -> SentinelCommands::sentinel;
+            case ROLE -> SentinelCommands::role;
+            case SUBSCRIBE, PSUBSCRIBE, UNSUBSCRIBE, PUNSUBSCRIBE -> Subscriptions::change;
         };
     }
 }

@@ -6,7 +6,6 @@ import io.quorumlog.stream.index.IdCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
-import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -117,16 +116,18 @@ public final class StreamOperations {
     }
 
     /** Returns how many of the streams existed. */
-    public int deleteStreams(final List<DirectBuffer> names) {
+    public int deleteStreams(final DirectBuffer[] names, final int nameCount) {
         int bytes = 0;
-        for (final DirectBuffer name : names) {
+        for (int i = 0; i < nameCount; i++) {
+            final DirectBuffer name = names[i];
             bytes += streams.select(name, 0, name.capacity()) ? writer.deleteBytes() : 0;
         }
         if (bytes > 0 && !writer.reserve(bytes)) {
             return NOT_ACCEPTED;
         }
         int count = 0;
-        for (final DirectBuffer name : names) {
+        for (int i = 0; i < nameCount; i++) {
+            final DirectBuffer name = names[i];
             if (streams.find(name, 0, name.capacity())) {
                 writer.delete();
                 count++;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Changes the {@linkplain Streams#select selected} stream, on the leader. Does not allocate.
  *
  * <p>A change has three steps: a {@code reserve} method, which alone can fail; the changes that it covers; and
- * {@link #store}. A command that has added no message must then call {@link #endBatch}.
+ * {@link #store}. A background task must then call {@link #endBatch}; for a command, the dispatcher does.
  */
 public final class StreamWriter {
     /** Room beside a message in a peer frame, for the nodes and effects of an index of any height. */

@@ -49,7 +49,7 @@ class LoweredRoleTest {
     }
 
     private static void assertAnswer(final String part, final ReplicaClient client) {
-        client.await();
+        client.offerAndAwait();
         final String reply = client.replies();
         assertTrue(reply.contains(part), reply);
     }

@@ -192,7 +192,7 @@ class MembershipChangeTest {
         assertEquals(4, leader.log.membership().size());
 
         cluster.members.forEach(member -> member.isPaused = false);
-        other.await();
+        other.offerAndAwait();
         assertEquals(5, leader.log.membership().size());
     }
 

@@ -71,6 +71,15 @@ final class ReplicaClient implements ReplyOutput {
         }
     }
 
+    /** The same for a client whose input the iterations do not offer, and whose request must run again. */
+    void offerAndAwait() {
+        for (int i = 0; inputStart < inputEnd && i < MAX_ITERATIONS; i++) {
+            iteration.run();
+            offer();
+        }
+        await();
+    }
+
     /** The replies since the last call. */
     String replies() {
         final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);

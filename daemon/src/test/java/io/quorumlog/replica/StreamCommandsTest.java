@@ -204,7 +204,7 @@ class StreamCommandsTest {
         for (int ms = 0; ms < 100; ms++) {
             member.iterate();
         }
-        assertEquals(2, member.number("DBSIZE"), "only the janitor's pause keeps the second stream");
+        assertEquals(2, member.number("DBSIZE"), "only the sweeper's pause keeps the second stream");
         assertEquals("$3 1-0 :-1", member.ask("XADD touched 1 f v", "TTL touched"));
 
         member.number("EXPIRE touched 3");

@@ -148,7 +148,7 @@ class StreamTransactionTest {
         assertAborted("1000 commands", each(1001, i -> "XADD a * f v"));
         assertAborted("256 KiB", "XADD a * f " + large, "XADD a * f " + large);
         assertAborted("128 KiB", each(600, i -> i == 1 ? "DEL a" : "XADD " + "n".repeat(200) + i + " * f v"));
-        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a draft keeps.
+        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a staged batch keeps.
         assertAborted("128 KiB", each(600, i -> i == 1 ? "FLUSHALL" : "XADD " + "n".repeat(200) + i + " * f v"));
         assertAborted("400 KiB", "XDEL a" + ids);
         member.ask("XADD " + "n".repeat(256) + " 1 f v");
@@ -280,7 +280,7 @@ class StreamTransactionTest {
     void transactionThatCannotBeUndoneIsNotRetried() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
         member.ask(each(2000, i -> "XADD a " + i + " f v"));
-        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a draft keeps.
+        member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a staged batch keeps.
         assertAborted("separate transactions", "DEL b", "XDEL a" + String.join("", each(500, i -> " " + 2 * i + "-1")));
         assertEquals(1100, member.number("XLEN b"));
     }

@@ -9,12 +9,18 @@ import io.quorumlog.command.Consensus;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Ports;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.LogFixture;
+import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.TableLimits;
+import io.quorumlog.writer.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -480,7 +486,6 @@ class FakeLog implements Consensus, LogView, Admin {
         throw new UnsupportedOperationException("ALL is tested with real replicas");
     }
 
-    /** An empty table that can only be read. */
     @Override
     public int nextLevel() {
         return level();
@@ -507,8 +512,11 @@ class FakeLog implements Consensus, LogView, Admin {
         throw new UnsupportedOperationException("membership changes are tested with a real replica");
     }
 
-    /** There is no table, so commands for writers and streams cannot run. */
+    /** The table is empty, and can only be read. */
     Ports ports() {
-        return new Ports(this, this, this, null, null, null);
+        final ReplicaLog empty = new LogFixture(1024).log;
+        final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT);
+        return new Ports(
+                this, this, this, null, new Writers(empty, table, null, 1), new Streams(empty, table, null, 1024));
     }
 }

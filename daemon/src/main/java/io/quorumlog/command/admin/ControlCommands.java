@@ -63,7 +63,7 @@ public final class ControlCommands implements Handler {
                         .changed(context.admin().raiseLevel((int) level) > 0);
     }
 
-    private enum Reply implements Completion {
+    enum Reply implements Completion {
         FIRST_INDEX,
         ENTRY_INDEX;
 

@@ -3,10 +3,12 @@ package io.quorumlog.command.admin;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.Admin;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
 import io.quorumlog.status.RecentEvents;
 import java.util.List;
 
@@ -25,15 +27,19 @@ public final class EventsCommand implements ActiveCommand {
         this.blocksUntilNs = options.blocks() ? options.blocksUntilNs(context.arrivedNs()) : Long.MIN_VALUE;
     }
 
-    public static Outcome events(final Request request, final CommandContext context) {
-        final ReadOptions options = context.node().readOptions();
-        final String error = options.parseEvents(request);
-        if (error != null) {
-            return context.fail(error);
+    /** Starts it. */
+    public record Start(ReadOptions options) implements Handler {
+        @Override
+        public void parse(final ArgumentCursor arguments) {
+            options.parseEvents(arguments);
         }
-        final EventsCommand command = new EventsCommand(context, options);
-        command.resume();
-        return context.continueWith(command);
+
+        @Override
+        public Result apply(final Request request, final CommandContext context, final Result result) {
+            final EventsCommand command = new EventsCommand(context, options);
+            command.resume();
+            return result.outcome(context.continueWith(command));
+        }
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.quorumlog.command.admin;
 
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.Result;
 import io.quorumlog.status.PendingText;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,10 @@ public final class MetricsCommand implements ActiveCommand {
         this.context = context;
     }
 
-    public static Outcome metrics(final CommandContext context) {
+    public static Result metrics(final Request request, final CommandContext context, final Result result) {
         final MetricsCommand command = new MetricsCommand(context);
         command.resume();
-        return context.continueWith(command);
+        return result.outcome(context.continueWith(command));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.quorumlog.command.compat;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import java.nio.charset.StandardCharsets;
@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands with which clients set up, test and end a connection. */
 public final class ConnectionCommands {
-    private static final byte[] SETNAME = "SETNAME".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] SETINFO = "SETINFO".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] ID = "ID".getBytes(StandardCharsets.US_ASCII);
 
     private ConnectionCommands() {}
 
@@ -36,11 +33,11 @@ public final class ConnectionCommands {
         }
     }
 
-    public static Outcome auth(final Request request, final CommandContext context) {
+    public static Result auth(final Request request, final CommandContext context, final Result result) {
         final String error = request.argumentCount() == 2
                 ? context.auth().logIn(request.argumentBytes(1))
                 : logIn(request, 1, context);
-        return error == null ? context.ok() : context.fail(error);
+        return error == null ? result.ok() : result.error(error);
     }
 
     /** Logs in with the user name at a position and the password after it. Returns the error, or null on success. */
@@ -51,15 +48,14 @@ public final class ConnectionCommands {
                         request.argumentBytes(position + 1));
     }
 
-    public static Outcome client(final Request request, final CommandContext context) {
-        if (request.argumentEqualsIgnoreCase(1, SETNAME) || request.argumentEqualsIgnoreCase(1, SETINFO)) {
-            return context.ok();
+    public static Result client(final Request request, final CommandContext context, final Result result) {
+        if (Keyword.SETNAME.isAt(request, 1) || Keyword.SETINFO.isAt(request, 1)) {
+            return result.ok();
         }
-        if (!request.argumentEqualsIgnoreCase(1, ID)) {
-            return context.fail("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
+        if (!Keyword.ID.isAt(request, 1)) {
+            return result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
         }
-        context.replies().integer(context.connectionId());
-        return Outcome.TAKEN;
+        return result.integer(context.connectionId());
     }
 
     public static Result select(final Request request, final CommandContext context, final Result result) {
@@ -69,13 +65,12 @@ public final class ConnectionCommands {
     }
 
     /** redis-cli asks for command documentation, and does without it. */
-    public static Outcome command(final CommandContext context) {
-        context.replies().arrayHeader(0);
-        return Outcome.TAKEN;
+    public static Result command(final Request request, final CommandContext context, final Result result) {
+        return result.reply(replies -> replies.arrayHeader(0));
     }
 
-    public static Outcome quit(final CommandContext context) {
+    public static Result quit(final Request request, final CommandContext context, final Result result) {
         context.quit();
-        return context.ok();
+        return result.ok();
     }
 }

@@ -3,10 +3,11 @@ package io.quorumlog.command.compat;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Replies;
-import java.nio.charset.StandardCharsets;
+import io.quorumlog.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** HELLO selects the RESP version and describes the node. The reply has Redis' form, because some libraries depend on it. */
@@ -22,9 +23,6 @@ public final class HelloCommand {
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass>"
                     + " option can be used to authenticate the client and select the RESP protocol version at the same time";
 
-    private static final byte[] AUTH = ascii("AUTH");
-    private static final byte[] SETNAME = ascii("SETNAME");
-
     private HelloCommand() {}
 
     /**
@@ -36,19 +34,23 @@ public final class HelloCommand {
     }
 
     /** An error changes nothing. */
-    public static Outcome hello(final Request request, final CommandContext context) {
-        final Replies replies = context.replies();
+    public static Result hello(final Request request, final CommandContext context, final Result result) {
 
         final boolean namesVersion = request.argumentCount() > 1;
-        final long version = namesVersion ? request.argumentAsLong(1) : replies.isResp3() ? 3 : 2;
+        final long version =
+                namesVersion ? request.argumentAsLong(1) : context.replies().isResp3() ? 3 : 2;
         if (version != 2 && version != 3) {
-            return context.fail("NOPROTO the supported protocol versions are 2 and 3, not '" + request.echo(1) + "'");
+            return result.error("NOPROTO the supported protocol versions are 2 and 3, not '" + request.echo(1) + "'");
         }
         final String refusal = refusal(request, context);
         if (refusal != null) {
-            return context.fail(refusal);
+            return result.error(refusal);
         }
-        replies.speakResp3(version == 3);
+        context.replies().speakResp3(version == 3);
+        return result.reply(replies -> describe(version, context, replies));
+    }
+
+    private static void describe(final long version, final CommandContext context, final Replies replies) {
         replies.mapHeader(7);
         replies.bulk("server");
         replies.bulk("redis");
@@ -64,34 +66,24 @@ public final class HelloCommand {
         replies.bulk(context.consensus().isLeader() ? "master" : "replica");
         replies.bulk("modules");
         replies.arrayHeader(0);
-        return Outcome.TAKEN;
     }
 
     /** Checks the options, and logs in if they include AUTH. Returns the error, or null. */
     private static @Nullable String refusal(final Request request, final CommandContext context) {
         int auth = 0;
-        int i = 2;
-        while (i < request.argumentCount()) {
-            final int following = request.argumentCount() - i - 1;
-            if (request.argumentEqualsIgnoreCase(i, AUTH) && following >= 2) {
-                auth = i;
-                i += 3;
-            } else if (request.argumentEqualsIgnoreCase(i, SETNAME) && following >= 1) {
-                i += 2;
-            } else {
-                return "ERR unknown option '" + request.echo(i)
+        for (final ArgumentCursor options = context.node().arguments(request, 2); options.hasNext(); options.skip()) {
+            if (options.accept(Keyword.AUTH, 2)) {
+                auth = options.skip();
+            } else if (!options.accept(Keyword.SETNAME, 1)) {
+                return "ERR unknown option '" + request.echo(options.position())
                         + "' for 'hello': expected AUTH user password or SETNAME name";
             }
         }
-        final String refusal = auth == 0 ? null : ConnectionCommands.logIn(request, auth + 1, context);
+        final String refusal = auth == 0 ? null : ConnectionCommands.logIn(request, auth, context);
         if (refusal == null && context.auth().permission() == Permission.NONE) {
             context.auth().onRefused();
             return NOT_AUTHENTICATED;
         }
         return refusal;
-    }
-
-    private static byte[] ascii(final String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -4,14 +4,15 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Ports;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
 import io.quorumlog.raft.Quorum;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,30 +25,21 @@ public final class SentinelCommands {
     /** The name by which libraries ask for the cluster. */
     static final String SERVICE = "quorumlog";
 
-    private static final byte[] SERVICE_WORD = ascii("QUORUMLOG");
-    private static final byte[] ADDRESS = ascii("GET-MASTER-ADDR-BY-NAME");
-    private static final byte[] MASTERS = ascii("MASTERS");
-    private static final byte[] MASTER = ascii("MASTER");
-    private static final byte[] REPLICAS = ascii("REPLICAS");
-    private static final byte[] SLAVES = ascii("SLAVES");
-    private static final byte[] SENTINELS = ascii("SENTINELS");
-
     private SentinelCommands() {}
 
     /**
      * Libraries ask for the leader as soon as its connection breaks, and some pause for a second if the reply names none. An
      * election takes milliseconds, so the request waits for it.
      */
-    public static Outcome sentinel(final Request request, final CommandContext context) {
+    public static Result sentinel(final Request request, final CommandContext context, final Result result) {
         final Ports ports = context.node().ports();
         if (asksForLeader(request)) {
             if (leaderId(ports) == 0 && ports.consensus().nowNs() < context.leaderDeadlineNs()) {
-                return Outcome.AFTER_ELECTION;
+                return result.outcome(Outcome.AFTER_ELECTION);
             }
             Subscriptions.of(context).onLeaderNamed(leaderId(ports));
         }
-        answer(request, ports, context.replies());
-        return Outcome.TAKEN;
+        return answer(request, ports, result);
     }
 
     /** The leader that clients can be sent to, or 0. A node that is joining may not know its address yet. */
@@ -57,37 +49,38 @@ public final class SentinelCommands {
     }
 
     private static boolean asksForLeader(final Request request) {
-        final boolean isForOne =
-                request.argumentEqualsIgnoreCase(1, ADDRESS) || request.argumentEqualsIgnoreCase(1, MASTER);
+        final boolean isForOne = Keyword.GET_MASTER_ADDR_BY_NAME.isAt(request, 1) || Keyword.MASTER.isAt(request, 1);
         return (isForOne && request.argumentCount() == 3 && namesService(request))
-                || (request.argumentEqualsIgnoreCase(1, MASTERS) && request.argumentCount() == 2);
+                || (Keyword.MASTERS.isAt(request, 1) && request.argumentCount() == 2);
     }
 
-    private static void answer(final Request request, final Ports ports, final Replies replies) {
-        final boolean isForAll = request.argumentEqualsIgnoreCase(1, MASTERS);
-        final boolean isAddress = request.argumentEqualsIgnoreCase(1, ADDRESS);
-        final boolean isMaster = request.argumentEqualsIgnoreCase(1, MASTER);
-        final boolean isReplicas =
-                request.argumentEqualsIgnoreCase(1, REPLICAS) || request.argumentEqualsIgnoreCase(1, SLAVES);
-        if (!isForAll && !isAddress && !isMaster && !isReplicas && !request.argumentEqualsIgnoreCase(1, SENTINELS)) {
-            replies.error("ERR unknown subcommand '" + request.echo(1) + "' for 'sentinel'");
-        } else if (request.argumentCount() != (isForAll ? 2 : 3)) {
-            replies.error(Errors.wrongNumberOfArguments(Command.SENTINEL));
-        } else if (isForAll) {
-            masters(ports, replies);
-        } else if (isAddress) {
-            address(namesService(request) ? leaderId(ports) : 0, ports, replies);
-        } else if (!namesService(request)) {
-            replies.error("ERR No such master with that name");
-        } else if (isMaster) {
-            master(ports, replies);
-        } else {
-            others(isReplicas, ports.admin().status(), leaderId(ports), replies);
+    private static Result answer(final Request request, final Ports ports, final Result result) {
+        final boolean isForAll = Keyword.MASTERS.isAt(request, 1);
+        final boolean isAddress = Keyword.GET_MASTER_ADDR_BY_NAME.isAt(request, 1);
+        final boolean isMaster = Keyword.MASTER.isAt(request, 1);
+        final boolean isReplicas = Keyword.REPLICAS.isAt(request, 1) || Keyword.SLAVES.isAt(request, 1);
+        if (!isForAll && !isAddress && !isMaster && !isReplicas && !Keyword.SENTINELS.isAt(request, 1)) {
+            return result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'sentinel'");
         }
+        if (request.argumentCount() != (isForAll ? 2 : 3)) {
+            return result.error(Errors.wrongNumberOfArguments(Command.SENTINEL));
+        }
+        if (isForAll) {
+            return result.reply(replies -> masters(ports, replies));
+        }
+        if (isAddress) {
+            return result.reply(replies -> address(namesService(request) ? leaderId(ports) : 0, ports, replies));
+        }
+        if (!namesService(request)) {
+            return result.error("ERR No such master with that name");
+        }
+        return isMaster
+                ? master(ports, result)
+                : result.reply(replies -> others(isReplicas, ports.admin().status(), leaderId(ports), replies));
     }
 
     private static boolean namesService(final Request request) {
-        return request.argumentEqualsIgnoreCase(2, SERVICE_WORD);
+        return Keyword.QUORUMLOG.isAt(request, 2);
     }
 
     /** Answers null if there is no leader: libraries then ask the next sentinel. */
@@ -103,14 +96,12 @@ public final class SentinelCommands {
     }
 
     /** Answers an error if there is no leader: libraries then ask the next sentinel. */
-    private static void master(final Ports ports, final Replies replies) {
+    private static Result master(final Ports ports, final Result result) {
         final NodeStatus status = ports.admin().status();
         final NodeStatus.Member leader = status.member(leaderId(ports));
-        if (leader == null) {
-            replies.error("IDONTKNOW no leader is currently known; ask another member");
-        } else {
-            describe(masterFields(status, leader), replies);
-        }
+        return leader == null
+                ? result.error("IDONTKNOW no leader is currently known; ask another member")
+                : result.reply(replies -> describe(masterFields(status, leader), replies));
     }
 
     /** Answers an empty list if there is no leader: an error here would end a library's search. */
@@ -201,24 +192,23 @@ public final class SentinelCommands {
 
     // ROLE.
 
-    public static Outcome role(final CommandContext context) {
+    public static Result role(final Request request, final CommandContext context, final Result result) {
         final Ports ports = context.node().ports();
-        final Replies replies = context.replies();
         final NodeStatus status = ports.admin().status();
         if (status.role().equals(RoleKind.LEADER.toString())) {
-            leaderRole(status, replies);
-            return Outcome.TAKEN;
+            return result.reply(replies -> leaderRole(status, replies));
         }
         final int leaderId = leaderId(ports);
         final Endpoint leader =
                 Endpoint.of(leaderId == 0 ? null : ports.consensus().clientAddress(leaderId));
-        replies.arrayHeader(5);
-        replies.bulk("slave");
-        replies.bulk(leader.host());
-        replies.integer(Integer.parseInt(leader.port()));
-        replies.bulk(leaderId == 0 ? "connect" : "connected");
-        replies.integer(status.commitIndex());
-        return Outcome.TAKEN;
+        return result.reply(replies -> {
+            replies.arrayHeader(5);
+            replies.bulk("slave");
+            replies.bulk(leader.host());
+            replies.integer(Integer.parseInt(leader.port()));
+            replies.bulk(leaderId == 0 ? "connect" : "connected");
+            replies.integer(status.commitIndex());
+        });
     }
 
     private static void leaderRole(final NodeStatus status, final Replies replies) {
@@ -236,9 +226,5 @@ public final class SentinelCommands {
             replies.bulk(place.port());
             replies.bulk(Long.toString(member.matchIndex()));
         }
-    }
-
-    private static byte[] ascii(final String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

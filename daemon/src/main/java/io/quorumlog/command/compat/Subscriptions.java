@@ -4,8 +4,8 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Consensus;
-import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.Result;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
@@ -81,16 +81,20 @@ public final class Subscriptions {
     }
 
     /** Runs one of the four commands that subscribe and unsubscribe. */
-    public Outcome change(final Command command, final Request request) {
-        final Replies replies = context.replies();
+    public static Result change(final Request request, final CommandContext context, final Result result) {
+        final Command command = request.command();
+        final boolean adds = command == Command.SUBSCRIBE || command == Command.PSUBSCRIBE;
+        final String refusal = of(context).refusal(request, adds);
+        return refusal != null
+                ? result.error(refusal)
+                : result.reply(replies -> of(context).changeAndConfirm(command, adds, request, replies));
+    }
+
+    private void changeAndConfirm(
+            final Command command, final boolean adds, final Request request, final Replies replies) {
 
         final boolean areChannels = command == Command.SUBSCRIBE || command == Command.UNSUBSCRIBE;
         final List<byte[]> names = areChannels ? channels : patterns;
-        final boolean adds = command == Command.SUBSCRIBE || command == Command.PSUBSCRIBE;
-        final String refusal = refusal(request, adds);
-        if (refusal != null) {
-            return context.fail(refusal);
-        }
         if (adds && isEmpty()) {
             toldLeader = toldLeader == null ? context.node().lastLeaderAddress() : toldLeader;
             toldVoters = voters();
@@ -109,7 +113,6 @@ public final class Subscriptions {
             answer(word, name, replies);
         }
         context.setSubscriber(!isEmpty());
-        return Outcome.TAKEN;
     }
 
     private @Nullable String refusal(final Request request, final boolean adds) {

@@ -8,7 +8,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
-import io.quorumlog.command.ReadOptions;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.reply.IndexReply;
@@ -49,7 +49,7 @@ public final class AppendCommands {
     public static final class Last implements Handler {
         @Override
         public void parse(final ArgumentCursor arguments) {
-            if (arguments.hasNext() && !ReadOptions.isFresh(arguments.request(), 1)) {
+            if (arguments.hasNext() && !Keyword.FRESH.isAt(arguments.request(), 1)) {
                 arguments.fail(Errors.wrongNumberOfArguments(Command.LAST));
             }
         }

@@ -8,6 +8,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Consensus;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.Replies;
@@ -72,13 +73,14 @@ public final class ReadCommand implements ActiveCommand {
             boolean hasAll = false;
             boolean hasOthers = false;
             for (int word = 2; word < request.argumentCount(); word++) {
-                hasAll |= ReadOptions.isAll(request, word);
-                hasOthers |= !ReadOptions.isAll(request, word) && !ReadOptions.isFresh(request, word);
+                hasAll |= Keyword.ALL.isAt(request, word);
+                hasOthers |= !Keyword.ALL.isAt(request, word) && !Keyword.FRESH.isAt(request, word);
             }
             final boolean isTooLong = request.command() == Command.TAIL
                     ? hasOthers
                     : !hasAll && request.argumentCount() > MAX_WORDS_WITHOUT_ALL;
-            arguments.fail(isTooLong ? Errors.wrongNumberOfArguments(request.command()) : options.parse(request));
+            arguments.fail(isTooLong ? Errors.wrongNumberOfArguments(request.command()) : null);
+            options.parse(arguments);
         }
 
         @Override

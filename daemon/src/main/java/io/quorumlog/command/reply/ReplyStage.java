@@ -31,6 +31,9 @@ public final class ReplyStage {
         if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Completion completion) {
             context.pending()
                     .add(completion, await(result, context), result.earlierIndex(), result.first(), result.second());
+            if (result.await() == Await.EARLIER_ENTRY) {
+                context.pending().answer(context); // If that entry is committed already, no commit wakes the session.
+            }
             return Outcome.TAKEN;
         }
         return sendOther(route, value, result, context);

@@ -121,7 +121,7 @@ public final class ClaimCommand implements Handler {
             findCandidates();
         }
         streams.work().addSteps(claim.candidates.size());
-        return context.request().prefetcher().load(claim.candidates, streams.tree(), streams.work());
+        return context.request().prefetcher().load(claim.candidates, false, streams.tree(), streams.work());
     }
 
     private void findCandidates() {

@@ -23,6 +23,7 @@ public final class DeleteCommand implements Handler {
         final Streams streams = context.streams();
         final RequestState parts = context.request();
         final ArgumentCursor rest = context.node().arguments(request, Math.max(FIRST_ID, parts.position()));
+        ids.clear();
         exists = Lookups.select(request, 1, streams);
         if (!exists || (parts.position() == 0 && !rest.hasOnlyIds())) {
             return true;
@@ -30,7 +31,7 @@ public final class DeleteCommand implements Handler {
         while (rest.hasNext() && ids.size() < IDS_PER_PART) {
             ids.add(rest.id());
         }
-        return streams.work().mayRead() && parts.prefetcher().load(ids, streams.tree(), streams.work());
+        return streams.work().mayRead() && parts.prefetcher().load(ids, true, streams.tree(), streams.work());
     }
 
     @Override

@@ -18,18 +18,21 @@ public final class ExpiryCommands implements Handler {
     private static final int GT = 4;
     private static final int LT = 8;
 
-    private final long nowMs;
+    private final Streams streams;
+    private long nowMs;
     private int conditions;
     private long delayMs;
 
     /** Handles EXPIRE or PEXPIRE. */
-    public ExpiryCommands(final long nowMs) {
-        this.nowMs = nowMs;
+    public ExpiryCommands(final Streams streams) {
+        this.streams = streams;
     }
 
     @Override
     public void parse(final ArgumentCursor arguments) {
         final Request request = arguments.request();
+        nowMs = streams.nowMs();
+        conditions = 0;
         for (arguments.at(3); arguments.hasNext(); ) {
             final int at = arguments.skip();
             final int condition = (Keyword.NX.isAt(request, at) ? NX : 0)
@@ -53,7 +56,6 @@ public final class ExpiryCommands implements Handler {
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
         final long timeMs = nowMs + delayMs;
         if (!Lookups.select(request, 1, streams)
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
@@ -69,7 +71,6 @@ public final class ExpiryCommands implements Handler {
     }
 
     public static Result persist(final Request request, final CommandContext context, final Result result) {
-
         final Streams streams = context.streams();
         if (!Lookups.select(request, 1, streams) || streams.row().expiresAtMs() == 0) {
             return result.integer(0);
@@ -78,7 +79,6 @@ public final class ExpiryCommands implements Handler {
     }
 
     public static Result ttl(final Request request, final CommandContext context, final Result result) {
-
         final Streams streams = context.streams();
         final boolean exists = Lookups.select(request, 1, streams);
         if (streams.row().expiresAtMs() == 0) {

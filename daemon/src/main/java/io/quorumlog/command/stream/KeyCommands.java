@@ -10,8 +10,7 @@ import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.WatchedKeys;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -46,14 +45,25 @@ public final class KeyCommands {
     }
 
     /** DEL and UNLINK. A request with many keys runs in parts. */
-    public static Result del(final Request request, final CommandContext context, final Result result) {
-        final ArgumentCursor rest =
-                context.node().arguments(request, Math.max(1, context.request().position()));
-        final List<DirectBuffer> names = new ArrayList<>();
-        while (rest.hasNext() && names.size() < KEYS_PER_PART) {
-            names.add(new UnsafeBuffer(request.argumentBytes(rest.skip())));
+    public static final class Delete implements Handler {
+        private final DirectBuffer[] names =
+                Stream.generate(UnsafeBuffer::new).limit(KEYS_PER_PART).toArray(DirectBuffer[]::new);
+
+        @Override
+        public Result apply(final Request request, final CommandContext context, final Result result) {
+            final ArgumentCursor rest = context.node()
+                    .arguments(request, Math.max(1, context.request().position()));
+            int count = 0;
+            while (rest.hasNext() && count < KEYS_PER_PART) {
+                final int at = rest.skip();
+                names[count++].wrap(request.buffer(), request.argumentOffset(at), request.argumentLength(at));
+            }
+            final int deleted = context.streams().operations().deleteStreams(names, count);
+            while (count > 0) {
+                names[--count].wrap(NONE); // A view must not keep the request's buffer alive.
+            }
+            return context.request().endPart(deleted, rest, result);
         }
-        return context.request().endPart(context.streams().operations().deleteStreams(names), rest, result);
     }
 
     public static Result unwatch(final Request request, final CommandContext context, final Result result) {

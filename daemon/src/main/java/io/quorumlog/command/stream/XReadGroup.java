@@ -107,7 +107,7 @@ public final class XReadGroup extends StreamsRead {
                 return result.error(TOO_SLOW);
             }
             select(source);
-            if (!source.prefetcher().load(history(after), streams.tree(), streams.work())) {
+            if (!source.prefetcher().load(history(after), false, streams.tree(), streams.work())) {
                 return result.outcome(Outcome.YIELD);
             }
         }

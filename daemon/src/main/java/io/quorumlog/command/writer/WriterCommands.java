@@ -52,7 +52,6 @@ public final class WriterCommands implements Handler {
     }
 
     private static Result register(final Request request, final CommandContext context, final Result result) {
-
         final String name = request.argumentCount() > 1 ? new String(request.argumentBytes(1), US_ASCII) : "";
         final long instance = request.argumentCount() > 2 ? hash(request.argumentBytes(2)) : 0;
         final WriterRegistry registry = context.writers().registry();
@@ -146,16 +145,16 @@ public final class WriterCommands implements Handler {
     }
 
     /** Lists as many writers as the output has room for. */
-    public static Outcome list(final Request request, final CommandContext context) {
+    public static Result list(final Request request, final CommandContext context, final Result result) {
         final long after = request.argumentCount() > 1 ? request.argumentAsLong(1) : 0;
         if (after < 0 || after >= WriterRegistry.ID_LIMIT) {
-            return context.fail(Errors.notInRange("after", request, 1, 0, WriterRegistry.ID_LIMIT - 1));
+            return result.error(Errors.notInRange("after", request, 1, 0, WriterRegistry.ID_LIMIT - 1));
         }
         final Writers writers = context.writers();
         if (!writers.isReady()) {
             return context.consensus().nowNs() < context.leaderDeadlineNs()
-                    ? Outcome.POLL
-                    : context.fail("NOLEADER this node has not loaded the writers yet; try again shortly");
+                    ? result.outcome(Outcome.POLL)
+                    : result.error("NOLEADER this node has not loaded the writers yet; try again shortly");
         }
         final int most = Math.max(ReplyOutput.LEAST_ROOM_BYTES, context.output().room()) / LISTED_BYTES;
         final List<WriterInfo> page = new ArrayList<>();
@@ -164,9 +163,10 @@ public final class WriterCommands implements Handler {
                 next = writers.registry().after(next.id())) {
             page.add(next);
         }
-        context.replies().arrayHeader(page.size());
-        page.forEach(writer -> describe(writer, context.replies()));
-        return Outcome.TAKEN;
+        return result.reply(replies -> {
+            replies.arrayHeader(page.size());
+            page.forEach(writer -> describe(writer, replies));
+        });
     }
 
     private static void describe(final WriterInfo writer, final Replies replies) {

@@ -27,6 +27,10 @@ public final class IdList {
         return view.set(values[2 * position], values[2 * position + 1]);
     }
 
+    public void clear() {
+        size = 0;
+    }
+
     /** Keeps the first IDs, and no spare room. */
     public void truncate(final int newSize) {
         size = newSize;

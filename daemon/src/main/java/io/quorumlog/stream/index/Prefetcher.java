@@ -13,10 +13,18 @@ public final class Prefetcher {
         done = 0;
     }
 
-    /** Continues with the same IDs. Returns false if the rest must wait for the next iteration. */
-    public boolean load(final IdList ids, final StreamTree tree, final WorkBudget work) {
+    /**
+     * Continues with the same IDs. Returns false if the rest must wait for the next iteration.
+     *
+     * @param withNext whether the command also searches for the message after each ID
+     */
+    public boolean load(final IdList ids, final boolean withNext, final StreamTree tree, final WorkBudget work) {
         while (done < ids.size()) {
-            tree.contains(ids.get(done++));
+            final StreamId id = ids.get(done++);
+            tree.rankFrom(id);
+            if (withNext) {
+                tree.rankAfter(id);
+            }
             if (!work.mayRead()) {
                 return false; // Also after the last ID, because the request may have further streams.
             }

@@ -34,7 +34,7 @@ public final class StreamReader {
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
-    private final Pointers drafted = new Pointers();
+    private final Pointers stagedNode = new Pointers();
 
     private long changes;
     private long nodesOfChange;
@@ -84,7 +84,7 @@ public final class StreamReader {
         budget.addSteps(STEPS_PER_NODE);
         if (index > log.lastIndex() && proposer.staged().isOpen()) {
             final DirectBuffer payload = proposer.staged().payload(index);
-            return drafted.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
+            return stagedNode.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
         }
         checkStored(index);
         final int slot = (int) ((index * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - CACHE_BITS));
