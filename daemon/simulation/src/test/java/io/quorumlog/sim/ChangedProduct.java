@@ -40,7 +40,8 @@ final class ChangedProduct extends ClassLoader {
     ChangedProduct(final String source, final String text, final String replacement) {
         super(ChangedProduct.class.getClassLoader());
         // The nullness annotations are not on the class path at run time.
-        compile(source, edit(source, text, replacement).replaceAll("import org\\.jspecify\\..*|@Nullable\\s", ""));
+        final String annotations = "import org\\.jspecify\\..*|@Null(able|Marked|Unmarked)\\b";
+        compile(source, edit(source, text, replacement).replaceAll(annotations, ""));
     }
 
     /** Returns the changed source. */

@@ -84,7 +84,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
-            293,
+            645,
             100,
             Set.of("Liveness", "Succession"),
             "raft/MemberTimeouts.java",
@@ -771,7 +771,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
             "index.appendNode(child), child.oldest())",
-            "index.appendNode(child), child.oldest(0))"),
+            "index.appendNode(child), child.index(0))"),
     DELETION_THAT_FORGETS_THE_OLDEST_MESSAGE(
             "56",
             "XDEL takes the first message under a node for the oldest",
