@@ -161,9 +161,12 @@ final class FaultPlan {
     final Ways ways;
 
     FaultPlan(final long seed, final SimRandom random) {
-        membership = MembershipPlan.hasChanges(seed)
-                ? MembershipPlan.draw(seed)
-                : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
+        final boolean isScripted = OperatorMistakes.includes(seed);
+        membership = isScripted
+                ? OperatorMistakes.NODES
+                : MembershipPlan.hasChanges(seed)
+                        ? MembershipPlan.draw(seed)
+                        : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
         nodes = membership.nodes();
         // Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
         final boolean isFixed = !membership.changes();
@@ -178,7 +181,9 @@ final class FaultPlan {
         clients = (int) random.between(1, 4);
         pipeline = random.percent(50) ? (int) random.betweenByMagnitude(1, 32) : 1;
         requestMeanNs = random.betweenByMagnitude(4 * MILLISECOND, 100 * MILLISECOND);
-        final int usualPayloadBytes = (int) random.betweenByMagnitude(8, random.percent(30) ? maxEntryBytes : 200);
+        final int usualPayloadBytes = isScripted
+                ? maxEntryBytes
+                : (int) random.betweenByMagnitude(8, random.percent(30) ? maxEntryBytes : 200);
         reconnectMeanNs = random.percent(40) ? random.betweenByMagnitude(100 * MILLISECOND, 2 * SECOND) : 0;
         transferPercent = random.percent(30) ? (int) random.between(1, 4) : 0;
         slowReaders = random.percent(15);
@@ -248,12 +253,12 @@ final class FaultPlan {
                 ? 2 * maxEntryBytes + (int) random.betweenByMagnitude(KIB, 8 * KIB)
                 : usualFileBytes;
         payloadBytes = trims ? Math.max(usualPayloadBytes, (int) random.between(100, 900)) : usualPayloadBytes;
-        retainBytes = trims && random.percent(60) ? random.between(2, 6) * fileBytes : 0;
-        retainMs = trims && random.percent(20) ? random.betweenByMagnitude(50, 2_000) : 0;
+        retainBytes = trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : 0;
+        retainMs = trims && !isScripted && random.percent(20) ? random.betweenByMagnitude(50, 2_000) : 0;
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);
-        retainFreeBytes = trims ? SimRoom.WANTED_FREE_BYTES : 0;
+        retainFreeBytes = trims || isScripted ? SimRoom.WANTED_FREE_BYTES : 0;
         mixedRetention = isFixed && trims && random.percent(30);
         ownSettingsOnly = mixedRetention && random.percent(70);
     }

@@ -34,7 +34,9 @@ interface KnownMistake {
 
     /** What a search adds to its seeds, so that it runs those with the features that the mistake needs. */
     default long seedOffset() {
-        return WriterPlan.hasWriters(firstSeed()) ? firstSeed() - firstSeed() % Simulate.SEEDS_A_DEFECT : 0;
+        return WriterPlan.hasWriters(firstSeed()) || OperatorMistakes.includes(firstSeed())
+                ? firstSeed() - firstSeed() % Simulate.SEEDS_A_DEFECT
+                : 0;
     }
 
     /** As it is named among the others. */

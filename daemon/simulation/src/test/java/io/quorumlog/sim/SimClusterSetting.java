@@ -33,6 +33,10 @@ final class SimClusterSetting {
         join(random.percent(70) ? members : List.of(members.get(random.below(members.size()))));
     }
 
+    void set(final Membership cluster) {
+        membership = cluster;
+    }
+
     void onStart() {
         if (simulation.invariants().memberships().committed().isChanged() && random.percent(30)) {
             join(simulation.members());

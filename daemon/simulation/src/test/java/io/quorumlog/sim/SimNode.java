@@ -13,6 +13,8 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.FakeAddresses;
 import io.quorumlog.replica.KnownPeers;
@@ -76,6 +78,8 @@ final class SimNode implements ReplicaEnvironment {
     private boolean isCommissioned;
     /** Whether it was told that it was removed. It never starts again. */
     private boolean isRetired;
+    /** Whether it was set up to bootstrap, although a member that it lists has a cluster. */
+    private boolean lacksJoin;
 
     private final SimClusterSetting clusterSetting;
     private int directoryVersion;
@@ -262,6 +266,14 @@ final class SimNode implements ReplicaEnvironment {
             clusterSetting.onCommissioned();
             start();
         }
+    }
+
+    /** Sets up a spare as if it were a founder, and starts it. */
+    void startWithoutJoin(final Membership cluster) {
+        isCommissioned = true;
+        lacksJoin = true;
+        clusterSetting.set(cluster);
+        start();
     }
 
     /** Its machine is down until everything is healed. */
@@ -605,6 +617,11 @@ final class SimNode implements ReplicaEnvironment {
             clocks.onConnection(other, up);
             replica.onPeerConnection(other, up);
         }
+    }
+
+    void onProbe(final int other, final ProbeResult result) {
+        trace("gets the probe result " + result + " for", other, null);
+        peerInput(() -> replica.onProbe(other, result));
     }
 
     /** Another node's handshake says that this one was removed. */
@@ -965,6 +982,9 @@ final class SimNode implements ReplicaEnvironment {
     @Override
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         trace("is " + role + " in term " + term + ": " + reason, leaderId, null);
+        if (lacksJoin && role != RoleKind.FOLLOWER) {
+            throw new BrokenInvariant("NoSecondCluster", "the empty node " + id + " campaigns to bootstrap a cluster");
+        }
         observe(); // What was committed in the role before.
         watch.onRole(role, term);
     }

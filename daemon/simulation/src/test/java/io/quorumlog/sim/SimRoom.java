@@ -5,6 +5,7 @@ import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import java.util.function.BooleanSupplier;
 
 /** How much room is left on one member's disk, and whether it is reserved where the log writes. */
 final class SimRoom implements DiskSpace {
@@ -23,7 +24,7 @@ final class SimRoom implements DiskSpace {
     private boolean full;
 
     private long leftBytes;
-    private boolean isShort;
+    private BooleanSupplier isShort = () -> false;
     private boolean wasShort;
     private boolean wasFull;
     /** A flush hangs, and with it what reserves room. */
@@ -62,8 +63,12 @@ final class SimRoom implements DiskSpace {
     }
 
     void isShort(final boolean newlyShort) {
-        isShort = newlyShort;
-        wasShort |= newlyShort;
+        isShortWhile(() -> newlyShort);
+    }
+
+    void isShortWhile(final BooleanSupplier condition) {
+        isShort = condition;
+        wasShort |= condition.getAsBoolean();
     }
 
     boolean wasShort() {
@@ -81,7 +86,7 @@ final class SimRoom implements DiskSpace {
 
     @Override
     public long freeBytes() {
-        return full ? 0 : isShort ? WANTED_FREE_BYTES - 1 : 2 * WANTED_FREE_BYTES;
+        return full ? 0 : isShort.getAsBoolean() ? WANTED_FREE_BYTES - 1 : 2 * WANTED_FREE_BYTES;
     }
 
     @Override

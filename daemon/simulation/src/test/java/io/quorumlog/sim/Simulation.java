@@ -140,6 +140,12 @@ final class Simulation {
             for (final SimNode node : nodes) {
                 queue.at(0, node::start);
             }
+            if (OperatorMistakes.includes(seed)) {
+                healed = true;
+                plan.ways.shorten(BLANK_SHARE);
+                new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split())).run();
+                return;
+            }
             for (final SimClient client : clients) {
                 client.start();
             }

@@ -20,6 +20,7 @@ class SimulationTest {
     private static final long STREAM_SEEDS = 30;
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
+    private static final int MISTAKE_SEEDS = 30;
     private static final int FURTHER_TRANSACTION_SEEDS = 72;
 
     private static final int FURTHER_GROUP_SEEDS = 58;
@@ -58,6 +59,11 @@ class SimulationTest {
         final Tally tally = runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS + 1, FURTHER_GROUP_SEEDS);
         tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS + 1, FURTHER_TRANSACTION_SEEDS));
         assertTrue(tally.events() > 1_000 * (FURTHER_GROUP_SEEDS + FURTHER_TRANSACTION_SEEDS));
+    }
+
+    @Test
+    void operatorMistakesNeitherTrimTheLogNorBootstrapASecondCluster() {
+        assertTrue(runAfter(OperatorMistakes.BLOCK, MISTAKE_SEEDS).events() > 100 * MISTAKE_SEEDS);
     }
 
     /** Release 0.1 started on files with an uncommitted LEVEL entry in the first. No leader was elected in the second. */

@@ -1,0 +1,112 @@
+package io.quorumlog.sim;
+
+import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.ProbeResult;
+import io.quorumlog.replica.FakeAddresses;
+import io.quorumlog.sim.invariant.BrokenInvariant;
+import java.util.List;
+
+/** Scripted mistakes in a healthy cluster with two spares. The seed chooses the mistake, the timing and the sizes. */
+final class OperatorMistakes {
+    /** The first seed of the block. */
+    static final long BLOCK = WriterPlan.FAILOVER_BLOCK + WriterPlan.FAILOVER_SEEDS;
+
+    static final int SEEDS = 100;
+    static final MembershipPlan NODES = new MembershipPlan(5, List.of(1, 2, 3), 1, 0, 0);
+
+    private static final int SPARE = 4;
+    private static final int OTHER_SPARE = 5;
+    private static final int LOG_FILES = 4;
+    /** Twice as long as an empty node waits for unreachable members. */
+    private static final int WAIT_TIMEOUTS = 10;
+
+    private final Simulation simulation;
+    private final SimClient client;
+    private final SimCaller operator;
+
+    OperatorMistakes(final Simulation simulation, final SimClient client, final SimCaller operator) {
+        this.simulation = simulation;
+        this.client = client;
+        this.operator = operator;
+    }
+
+    static boolean includes(final long seed) {
+        return seed >= BLOCK && seed < BLOCK + SEEDS;
+    }
+
+    void run() {
+        simulation.await(
+                "the founders do not bootstrap",
+                () -> simulation.leader() != null && NODES.founders().stream().allMatch(this::votes));
+        final SimNode leader = simulation.leader();
+        while (leader.log().newestFile() < LOG_FILES) {
+            client.appendTo(leader.id());
+            simulation.await("an append is not answered", client::isAnswered);
+        }
+        final SimNode follower = simulation.node(leader.id() % NODES.founders().size() + 1);
+        switch ((int) (simulation.seed() % 3)) {
+            case 0 -> addLearnerWithSmallDisk(leader);
+            case 1 -> wipeOntoSmallDisk(follower);
+            default -> startSparesWithoutJoin(follower);
+        }
+    }
+
+    private void addLearnerWithSmallDisk(final SimNode leader) {
+        final SimNode learner = simulation.node(SPARE);
+        learner.disk().room().isShort(true);
+        learner.commission();
+        final FakeAddresses addresses = new FakeAddresses();
+        final String add = "ADD " + SPARE + " " + addresses.peerAddress(SPARE) + " " + addresses.clientAddress(SPARE);
+        operator.connectTo(leader.id());
+        operator.send(add, RequestWording.words(add, null), reply -> {});
+        passTimeouts();
+        learner.disk().room().isShort(false);
+        checkNothingIsTrimmedFor(SPARE);
+    }
+
+    /** A member that votes again may ask for space, so the shortage ends with the blank state. */
+    private void wipeOntoSmallDisk(final SimNode member) {
+        member.wipe();
+        member.disk().room().isShortWhile(() -> !votes(member.id()));
+        checkNothingIsTrimmedFor(member.id());
+    }
+
+    /** These seeds have no other cause for a trim. */
+    private void checkNothingIsTrimmedFor(final int id) {
+        simulation.await("node " + id + " does not become a voter", () -> votes(id));
+        final long first = simulation.leader().log().nextFirstIndex();
+        if (first > 1) {
+            throw new BrokenInvariant(
+                    "OnlyVotersCauseTrims", "entries before " + first + " are trimmed for the disk of node " + id);
+        }
+    }
+
+    /**
+     * The spares list each other and one member, so they are a majority of their own. The member hangs, then refuses
+     * them, and then stops. The simulated network has no probes, so this reports what {@code PeerLink} would.
+     */
+    private void startSparesWithoutJoin(final SimNode member) {
+        final List<SimNode> spares = List.of(simulation.node(SPARE), simulation.node(OTHER_SPARE));
+        member.pause();
+        spares.forEach(spare -> spare.startWithoutJoin(Membership.of(member.id(), SPARE, OTHER_SPARE)));
+        probe(spares, member, ProbeResult.UNANSWERED);
+        member.resume();
+        probe(spares, member, ProbeResult.HAS_CLUSTER);
+        simulation.faults().takeAway(member.id());
+        probe(spares, member, ProbeResult.NO_CLUSTER);
+    }
+
+    private void probe(final List<SimNode> spares, final SimNode member, final ProbeResult result) {
+        spares.forEach(spare -> spare.onProbe(member.id(), result));
+        passTimeouts();
+    }
+
+    private void passTimeouts() {
+        simulation.pass(WAIT_TIMEOUTS * simulation.plan().electionTimeoutNs);
+    }
+
+    private boolean votes(final int id) {
+        return simulation.invariants().memberships().committed().voters().contains(id)
+                && !simulation.invariants().member(id).isBlank();
+    }
+}
