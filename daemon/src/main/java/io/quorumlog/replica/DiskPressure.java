@@ -45,6 +45,7 @@ final class DiskPressure {
     private final PeerDirectory directory;
     private final PerMember<Report> reports = new PerMember<>(id -> new Report());
     private Retained limits = Retained.ALL;
+    private Retained knownLimits = Retained.ALL;
     private boolean isTooSmall;
     private long stepNs;
     private int newestFileAtStep;
@@ -65,6 +66,11 @@ final class DiskPressure {
     /** Sets the limits to which all members have consented. */
     void limits(final Retained agreed) {
         limits = agreed;
+    }
+
+    /** Sets the limits as far as this member knows the others' settings. The leader may know them all. */
+    void knownLimits(final Retained known) {
+        knownLimits = known;
     }
 
     // This member's disk.
@@ -88,7 +94,10 @@ final class DiskPressure {
 
     /** Whether the disk has less free than {@code retain-free-bytes}, and deleting entries is the remedy. */
     boolean isBelowFreeBytes() {
-        final long wanted = limits.freeBytes();
+        return isBelow(limits.freeBytes());
+    }
+
+    private boolean isBelow(final long wanted) {
         if (wanted <= 0 || wanted >= disk.totalBytes() || disk.isDeleting()) {
             return false;
         }
@@ -98,11 +107,15 @@ final class DiskPressure {
 
     /** A log stays above its limit if its oldest files can only be deleted together with newer ones. */
     private boolean isOverSizeLimit() {
-        return limits.bytes() > 0
+        return isOver(limits.bytes());
+    }
+
+    private boolean isOver(final long maxBytes) {
+        return maxBytes > 0
                 && !disk.isDeleting()
                 && isNearlyFull()
                 && disk.freeBytes() < LAST_MOMENT_BYTES
-                && log.bytes() > limits.bytes();
+                && log.bytes() > maxBytes;
     }
 
     /** Tells the leader about this member's disk. */
@@ -112,8 +125,8 @@ final class DiskPressure {
         // A deletion hides a lack of space, so the last result stands until the deletion is over.
         isTooSmall = !votes
                 && ((isTooSmall && disk.isDeleting())
-                        || isBelowFreeBytes()
-                        || isOverSizeLimit()
+                        || isBelow(knownLimits.freeBytes())
+                        || isOver(knownLimits.bytes())
                         || disk.isAboutToFill());
         reply.diskShort(votes && isBelowFreeBytes() && !log.isTrimPending())
                 .overSizeLimit(votes && isOverSizeLimit() && !log.isTrimPending())

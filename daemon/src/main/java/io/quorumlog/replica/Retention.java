@@ -143,6 +143,7 @@ final class Retention {
      * @return whether a check was due
      */
     boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
+        disks.knownLimits(peers.mostGenerous());
         if (nowNs < nextCheckNs) {
             return false;
         }

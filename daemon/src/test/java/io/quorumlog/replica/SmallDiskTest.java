@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,17 @@ class SmallDiskTest {
         learner.disk.low(false);
 
         cluster.await("the promotion", () -> leader.log.membership().isVoter(learner.id));
+    }
+
+    @Test
+    void learnerThatLacksTheSettingsOfAMemberIsNotPromoted() {
+        final Member learner = withRetention(cluster.newNode());
+        learner.disk.low(true);
+        leader.ask("ADD 4 peer:4 client:4");
+
+        cluster.connect(List.of(leader, learner));
+
+        assertBlockedAndNothingDeleted(leader);
     }
 
     @Test

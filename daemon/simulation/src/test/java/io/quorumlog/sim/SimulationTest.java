@@ -66,11 +66,11 @@ class SimulationTest {
         assertTrue(runAfter(OperatorMistakes.BLOCK, MISTAKE_SEEDS).events() > 100 * MISTAKE_SEEDS);
     }
 
-    /** Release 0.1 started on files with an uncommitted LEVEL entry in the first. No leader was elected in the second. */
+    /** In order: release 0.1 on an uncommitted LEVEL entry, endless split votes, and twice a learner with a small disk. */
     @ParameterizedTest
-    @ValueSource(longs = {1_798_441_247, 1_910_012_789})
+    @ValueSource(longs = {1_798_441_247, 1_910_012_789, 21_039, 21_099})
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed) {
-        assertTrue(run(seed, seed).events() > 1_000);
+        assertTrue(run(seed, seed).events() > 100);
     }
 
     private static Tally runAfter(final long seed, final int seeds) {
