@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.auth.ClientInfo;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.session.ClientSession;
+import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -85,6 +86,13 @@ final class ReplicaClient implements ReplyOutput {
         final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);
         outputEnd = 0;
         return replies.replace("\r\n", " ").stripTrailing();
+    }
+
+    /** The same as {@link #replies}, line by line. */
+    List<String> replyLines() {
+        final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);
+        outputEnd = 0;
+        return replies.lines().toList();
     }
 
     /** Lets long replies continue until this many bytes have arrived since the last {@link #replies}. */

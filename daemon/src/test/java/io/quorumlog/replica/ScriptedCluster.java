@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.FrameReader;
@@ -11,6 +12,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.RoleKind;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ScriptedCluster {
     static final int FILE_BYTES = 16 * 1024;
     static final int LEVEL_PROBATION_MS = 3000;
+    static final int ELECTION_TIMEOUT_MS = 300;
 
     private static final long MS = 1_000_000;
     private static final long HEARTBEAT_NS = 50 * MS;
@@ -97,6 +100,81 @@ final class ScriptedCluster {
         }
     }
 
+    /** Silently drops the frames in one direction. */
+    void drop(final Member from, final Member to) {
+        to.reachable.remove(from);
+    }
+
+    /** Closes each connection that drops frames, as a node does after a long silence. */
+    void closeBrokenConnections() {
+        for (final List<Member> pair : brokenConnections()) {
+            close(pair.get(0), pair.get(1));
+            close(pair.get(1), pair.get(0));
+        }
+    }
+
+    private void close(final Member member, final Member peer) {
+        drop(peer, member);
+        member.replica.onPeerConnection(peer.id, false);
+    }
+
+    /** Replaces each connection that drops frames, and leaves the others alone. */
+    void heal() {
+        brokenConnections().forEach(this::connect);
+    }
+
+    private List<List<Member>> brokenConnections() {
+        final List<List<Member>> pairs = new ArrayList<>();
+        for (final Member one : members) {
+            for (final Member other : members.subList(one.id, members.size())) {
+                if (!one.reachable.contains(other) || !other.reachable.contains(one)) {
+                    pairs.add(List.of(one, other));
+                }
+            }
+        }
+        return pairs;
+    }
+
+    /** Stops a member until its {@link Member#restart}. The others see its connections close. */
+    void kill(final Member member) {
+        member.isStalled = true;
+        cutOff(member);
+        except(member).forEach(peer -> close(peer, member));
+    }
+
+    long wallMs() {
+        return wallMs;
+    }
+
+    /** The highest term of any member. */
+    long term() {
+        return members.stream().mapToLong(each -> each.replica.term()).max().orElseThrow();
+    }
+
+    /** Waits until all members follow one leader and have committed its whole log. Returns that leader. */
+    Member awaitAllFollow() {
+        await("all members to follow one leader", () -> members.stream().anyMatch(this::isFollowedByAll));
+        return leader(members);
+    }
+
+    private boolean isFollowedByAll(final Member leader) {
+        return leader.replica.isLeader()
+                && except(leader).stream()
+                        .allMatch(each -> each.replica.role() == RoleKind.FOLLOWER
+                                && each.replica.term() == leader.replica.term()
+                                && each.replica.commitIndex() == leader.log.lastIndex());
+    }
+
+    /** Waits until all members follow one leader, asserts that their logs are equal, and returns the entries. */
+    List<ReadEntry> awaitEqualLogs() {
+        final Member leader = awaitAllFollow();
+        final List<ReadEntry> entries = ReadEntry.readAll(leader.client);
+        for (final Member follower : except(leader)) {
+            assertEquals(entries, ReadEntry.readAll(follower.client), "the log of member " + follower.id);
+        }
+        return entries;
+    }
+
     /** Opens new connections between all of these members. */
     void connect(final List<Member> group) {
         connect(group, UnaryOperator.identity());
@@ -149,6 +227,8 @@ final class ScriptedCluster {
         ReplicaClient client;
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
         boolean isPaused;
+        /** As after SIGSTOP: the member does nothing, but its clock runs and frames queue up for it. */
+        boolean isStalled;
 
         /** Applies from the next start. */
         int maxEntryBytes = MAX_ENTRY_BYTES;
@@ -176,6 +256,7 @@ final class ScriptedCluster {
 
         /** Starts from the member's files. It must be cut off. */
         void restart() {
+            isStalled = false;
             final NodeIdentity identity = new NodeIdentity(id, configured);
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
             stream.reopen(recovered);
@@ -185,7 +266,7 @@ final class ScriptedCluster {
                     configured,
                     addresses,
                     HEARTBEAT_NS,
-                    6 * HEARTBEAT_NS,
+                    ELECTION_TIMEOUT_MS * MS,
                     12 * HEARTBEAT_NS,
                     maxEntryBytes,
                     Level.NEWEST,
@@ -213,6 +294,9 @@ final class ScriptedCluster {
 
         private void iterate() {
             nowNs += MS;
+            if (isStalled) {
+                return;
+            }
             replica.time(nowNs, wallMs);
             while (!inbox.isEmpty()) {
                 final Frame frame = inbox.remove();

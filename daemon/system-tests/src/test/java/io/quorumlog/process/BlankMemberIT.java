@@ -35,6 +35,9 @@ final class BlankMemberIT {
         final int ended = count(wiped, IS_BLANK_NO_MORE);
         cluster.start(wiped);
         cluster.awaitCommit(wiped, before);
+        try (RespClient client = cluster.client(wiped)) {
+            assertEquals("before", client.readAll(before).get(0).payload());
+        }
         untilTrue("the wiped node to be brought up to date", () -> count(wiped, IS_BLANK_NO_MORE) > ended);
         cluster.kill(other);
 

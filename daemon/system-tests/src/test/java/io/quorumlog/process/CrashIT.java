@@ -1,9 +1,7 @@
 package io.quorumlog.process;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -61,26 +59,6 @@ final class CrashIT {
         }
 
         load.check(cluster.awaitEqualLogs());
-    }
-
-    @Test
-    @Tag("slow")
-    void aPausedLeaderIsReplacedAndComesBackAsFollower() {
-        cluster.withShortElectionTimeout();
-        final int leader = cluster.startAll();
-        cluster.append("before");
-        final AppendLoad load = new AppendLoad(cluster, 2);
-        try (load) {
-            load.awaitMore(20);
-            cluster.pause(leader);
-            load.awaitMore(50);
-            cluster.resume(leader);
-            load.awaitMore(50);
-        }
-
-        final List<RespClient.Entry> log = cluster.awaitEqualLogs();
-        assertEquals("before", log.get(0).payload());
-        load.check(log.subList(1, log.size()));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.quorumlog.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -19,49 +18,18 @@ final class NetworkFaultIT {
     private static final Duration SETTLED = Duration.ofSeconds(3);
     private static final Duration REST = Duration.ofSeconds(3);
     private static final int MAX_TERMS_A_CUT = 2;
-    private static final int PIPELINED = 50;
     /** Two seconds are what is promised; the rest is for machines on which the nodes wait for a core. */
     private static final Duration MAX_RETURN = Duration.ofSeconds(5);
 
     @RegisterExtension
     final NetworkCluster cluster = new NetworkCluster(3);
 
-    /** What is done to the network, and whether the leader may change by it. */
+    /** What is done to the network, and whether the leader may change by it. {@code PartitionTest} has more cases. */
     private enum Cut {
-        LEADER_AND_A_FOLLOWER(false) {
-            @Override
-            void apply(final TestNetwork network, final int leader, final int follower) {
-                network.cut(leader, follower);
-            }
-        },
         LEADER_HEARS_NOBODY(true) {
             @Override
             void apply(final TestNetwork network, final int leader, final int follower) {
                 network.deafen(leader);
-            }
-        },
-        NOBODY_HEARS_LEADER(true) {
-            @Override
-            void apply(final TestNetwork network, final int leader, final int follower) {
-                network.mute(leader);
-            }
-        },
-        FOLLOWER_HEARS_NOBODY(false) {
-            @Override
-            void apply(final TestNetwork network, final int leader, final int follower) {
-                network.deafen(follower);
-            }
-        },
-        FOLLOWER_HEARS_NO_LEADER(false) {
-            @Override
-            void apply(final TestNetwork network, final int leader, final int follower) {
-                network.drop(leader, follower);
-            }
-        },
-        LEADER_ALONE(true) {
-            @Override
-            void apply(final TestNetwork network, final int leader, final int follower) {
-                network.isolate(leader);
             }
         },
         FOLLOWER_ALONE(false) {
@@ -191,39 +159,5 @@ final class NetworkFaultIT {
         final List<String> seenByOther = cluster.network().connections(other, one);
         assertEquals(1, seenByOne.size(), seenByOne::toString);
         assertEquals(1, seenByOther.size(), seenByOther::toString);
-    }
-
-    @Test
-    void leaderThatIsCutOffPromisesNothing() {
-        final int leader = cluster.startAll();
-        final long index = cluster.append("before");
-        try (RespClient client = cluster.client(leader)) {
-            cluster.network().isolate(leader);
-            for (int i = 0; i < PIPELINED; i++) {
-                client.send("LAST");
-                client.send("APPEND", "lost-" + i);
-            }
-            final long newIndex = cluster.append("after");
-            for (int i = 0; i < PIPELINED; i++) {
-                assertNoPromise(client.receive());
-                assertNoPromise(client.receive());
-            }
-            assertNoPromise(client.call("LAST"));
-            assertNoPromise(client.call("APPEND", "refused"));
-            assertEquals("before", client.readAll(index).get(0).payload());
-            assertEquals("follower", client.status().get("role").replace("pre-candidate", "follower"));
-
-            cluster.network().heal();
-            cluster.awaitFollows(leader, cluster.awaitLeader(), newIndex);
-        }
-        final List<String> payloads =
-                cluster.awaitEqualLogs().stream().map(RespClient.Entry::payload).toList();
-        assertEquals(List.of("before", "after"), payloads);
-    }
-
-    private static void assertNoPromise(final Object reply) {
-        final RespClient.Failure failure = assertInstanceOf(RespClient.Failure.class, reply);
-        final String word = failure.message().substring(0, failure.message().indexOf(' '));
-        assertTrue(List.of("NOLEADER", "NOTLEADER", "UNCERTAIN").contains(word), failure::message);
     }
 }
