@@ -12,37 +12,40 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Three nodes as a client sees them. */
 final class ClusterIT {
     @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster(3);
+
+    @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(3);
 
     @Test
     void aFollowerNamesTheLeadersClientAddress() {
-        final int leader = cluster.startAll();
-        final int follower = cluster.follower(leader);
-        try (RespClient client = cluster.client(follower)) {
+        final ProcessCluster shared = SHARED.get();
+        final int leader = shared.awaitAllFollow();
+        final int follower = shared.follower(leader);
+        try (RespClient client = shared.client(follower)) {
             final RespClient.Failure failure = assertInstanceOf(RespClient.Failure.class, client.call("APPEND", "x"));
 
-            assertEquals("NOTLEADER " + leader + " " + cluster.clientAddress(leader), failure.message());
-            assertEquals(List.of((long) leader, cluster.clientAddress(leader)), client.call("LEADER"));
+            assertEquals("NOTLEADER " + leader + " " + shared.clientAddress(leader), failure.message());
+            assertEquals(List.of((long) leader, shared.clientAddress(leader)), client.call("LEADER"));
         }
     }
 
     @Test
     void leadershipIsTransferredToTheMemberAskedFor() {
-        final int leader = cluster.startAll();
-        final int target = cluster.follower(leader);
+        final ProcessCluster shared = SHARED.get();
+        final int leader = shared.awaitAllFollow();
+        final int target = shared.follower(leader);
         // Until the target's disk has caught up, the leader takes it for blank.
-        final String matched = ",match_index=" + cluster.append("before") + ",";
+        final String matched = ",match_index=" + shared.append("before") + ",";
         ProcessCluster.untilTrue(
                 "the target to acknowledge the entry",
-                () -> cluster.status(leader)
-                        .getOrDefault("member_" + target, "")
-                        .contains(matched));
-        try (RespClient client = cluster.client(leader)) {
+                () -> shared.status(leader).getOrDefault("member_" + target, "").contains(matched));
+        try (RespClient client = shared.client(leader)) {
             assertInstanceOf(RespClient.Failure.class, client.call("TRANSFER", 9));
             assertEquals("OK", client.call("TRANSFER", target));
         }
 
-        assertEquals(target, cluster.awaitLeader());
+        assertEquals(target, shared.awaitLeader());
     }
 
     @Test

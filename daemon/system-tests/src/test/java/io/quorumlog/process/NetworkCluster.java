@@ -9,8 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
@@ -145,23 +143,5 @@ public class NetworkCluster extends ProcessCluster {
         assertTrue(settled - before <= maxTerms, cut + ": " + before + " to " + settled);
         assertEquals(settled, cutOver, cut + ": term during the cut");
         assertEquals(settled, term(), cut + ": term after it");
-    }
-
-    /** Waits until all nodes follow one leader that has committed, and have what it had committed by then; its id. */
-    int awaitAllFollow() {
-        final AtomicInteger leader = new AtomicInteger();
-        final AtomicLong index = new AtomicLong();
-        untilTrue("all nodes to follow one leader", () -> {
-            final int current = leader();
-            if (current == 0) {
-                return false;
-            }
-            if (leader.getAndSet(current) != current) {
-                index.set(figure(current, "commit_index"));
-            }
-            return IntStream.rangeClosed(1, size())
-                    .allMatch(id -> figure(id, "leader_id") == current && figure(id, "commit_index") >= index.get());
-        });
-        return leader.get();
     }
 }

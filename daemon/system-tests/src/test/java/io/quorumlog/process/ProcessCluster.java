@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -528,6 +530,24 @@ public class ProcessCluster implements BeforeEachCallback, AfterEachCallback {
         untilTrue(
                 "node " + id + " to follow " + leader,
                 () -> figure(id, "leader_id") == leader && figure(id, "commit_index") >= index);
+    }
+
+    /** Waits until all nodes follow one leader that has committed, and have what it had committed by then; its id. */
+    int awaitAllFollow() {
+        final AtomicInteger leader = new AtomicInteger();
+        final AtomicLong index = new AtomicLong();
+        untilTrue("all nodes to follow one leader", () -> {
+            final int current = leader();
+            if (current == 0) {
+                return false;
+            }
+            if (leader.getAndSet(current) != current) {
+                index.set(figure(current, "commit_index"));
+            }
+            return IntStream.rangeClosed(1, size())
+                    .allMatch(id -> figure(id, "leader_id") == current && figure(id, "commit_index") >= index.get());
+        });
+        return leader.get();
     }
 
     /** Waits until a node has committed up to an index. */

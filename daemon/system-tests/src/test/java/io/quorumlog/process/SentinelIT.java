@@ -23,8 +23,17 @@ final class SentinelIT {
     private static final int CROWD = 20_000;
 
     /** Outlasts most stalls of a busy machine, but is short enough to wait for after a pause. */
+    private static final int ELECTION_TIMEOUT_MS = 2_000;
+
     @RegisterExtension
-    final ProcessCluster cluster = new ProcessCluster(3).setting("election-timeout-ms", 2_000);
+    static final SharedCluster SHARED = new SharedCluster(
+            3,
+            nodes -> nodes.setting("election-timeout-ms", ELECTION_TIMEOUT_MS).startAll());
+
+    @RegisterExtension
+    final ProcessCluster own = new ProcessCluster(3).setting("election-timeout-ms", ELECTION_TIMEOUT_MS);
+
+    private ProcessCluster cluster = own;
 
     /** A connection as libraries begin it. */
     private RespClient library(final int id) {
@@ -69,7 +78,8 @@ final class SentinelIT {
 
     @Test
     void leaderThatHandsOverClosesLibrariesOnceTheyAreAnswered() {
-        final int old = cluster.startAll();
+        cluster = SHARED.get();
+        final int old = cluster.awaitAllFollow();
         final int leader = cluster.follower(old);
         try (RespClient idle = library(old);
                 RespClient busy = library(old);
@@ -177,7 +187,8 @@ final class SentinelIT {
     /** It wakes up as the leader that it was, with a request in its socket, which it need not read any more. */
     @Test
     void leaderThatWasAsleepClosesLibraries() {
-        final int old = cluster.startAll();
+        cluster = SHARED.get();
+        final int old = cluster.awaitAllFollow();
         try (RespClient library = library(old)) {
             cluster.pause(old);
             library.send("APPEND", "too late");

@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * test's cost. Register it in a static field. The cluster starts on first use, and is replaced after a failed test.
  */
 public final class SharedCluster implements AfterEachCallback, AfterAllCallback {
-    private final int size;
+    private final Supplier<ProcessCluster> factory;
     private final Consumer<ProcessCluster> start;
     private ProcessCluster cluster;
 
@@ -22,14 +23,19 @@ public final class SharedCluster implements AfterEachCallback, AfterAllCallback 
 
     /** @param start configures and starts the nodes */
     public SharedCluster(final int size, final Consumer<ProcessCluster> start) {
-        this.size = size;
+        this(() -> new ProcessCluster(size), start);
+    }
+
+    /** For a subclass of {@link ProcessCluster}. */
+    SharedCluster(final Supplier<ProcessCluster> factory, final Consumer<ProcessCluster> start) {
+        this.factory = factory;
         this.start = start;
     }
 
     /** Returns the running cluster. Its log may hold entries from earlier tests. */
     public ProcessCluster get() {
         if (cluster == null) {
-            cluster = new ProcessCluster(size);
+            cluster = factory.get();
             try {
                 cluster.open();
             } catch (final IOException e) {

@@ -16,7 +16,7 @@ final class TransferIT {
     private static final int MAX_PAUSE_MS = 2_000;
 
     @RegisterExtension
-    final NetworkCluster cluster = new NetworkCluster(3);
+    static final SharedCluster SHARED = new SharedCluster(() -> new NetworkCluster(3), ProcessCluster::startAll);
 
     /** The cases in which TCP delivers messages late. {@code TransferTest} has the others. */
     private enum Target {
@@ -30,9 +30,15 @@ final class TransferIT {
     @ParameterizedTest
     @EnumSource
     void transferToOneWhoCannotLeadFailsSoonAndForGood(final Target target) {
-        cluster.startAll();
+        final NetworkCluster cluster = (NetworkCluster) SHARED.get();
         final int leader = cluster.awaitAllFollow();
         final int follower = cluster.follower(leader);
+        final String matched = ",match_index=" + cluster.append("before " + target) + ",";
+        ProcessCluster.untilTrue(
+                "the target to acknowledge the whole log",
+                () -> cluster.status(leader)
+                        .getOrDefault("member_" + follower, "")
+                        .contains(matched));
         final long term = cluster.term();
         final boolean isIdle = target.name().endsWith("_AND_UP_TO_DATE");
         final AppendLoad load = AppendLoad.paced(cluster, isIdle ? 0 : 2);
@@ -50,7 +56,7 @@ final class TransferIT {
             final Object reply = client.call("TRANSFER", follower);
             final long tookMs = (System.nanoTime() - beganNs) / 1_000_000;
             if (isIdle) {
-                assertInstanceOf(Long.class, client.call("APPEND", "goes on"));
+                assertInstanceOf(Long.class, client.call("APPEND", "after " + target));
             } else {
                 load.awaitMore(50);
                 assertTrue(load.longestPauseMs() < MAX_PAUSE_MS, load.longestPauseMs() + " ms");
