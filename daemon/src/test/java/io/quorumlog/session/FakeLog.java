@@ -29,7 +29,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A node in memory that does nothing by itself: role, commit index, reads and time are moved by the test. Member 1 of 3. */
-class FakeLog implements Consensus, LogView, Admin {
+public class FakeLog implements Consensus, LogView, Admin {
     static final long MS = 1_000_000;
     static final long UNCERTAIN_AFTER_NS = 900 * MS;
     static final long TIMESTAMP_MS = 1_700_000_000_000L;
@@ -97,7 +97,7 @@ class FakeLog implements Consensus, LogView, Admin {
 
     // What the test moves.
 
-    FakeLog leads(final long newTerm) {
+    public FakeLog leads(final long newTerm) {
         role = RoleKind.LEADER;
         term = newTerm;
         leaderId = 1;
@@ -114,12 +114,12 @@ class FakeLog implements Consensus, LogView, Admin {
         return this;
     }
 
-    FakeLog commit(final long index) {
+    public FakeLog commit(final long index) {
         commitIndex = index;
         return this;
     }
 
-    FakeLog confirmReads() {
+    public FakeLog confirmReads() {
         confirmedReads = requestedReads;
         return this;
     }
@@ -175,6 +175,10 @@ class FakeLog implements Consensus, LogView, Admin {
         return last;
     }
 
+    protected long timestampMs(final long index) {
+        return TIMESTAMP_MS + index;
+    }
+
     private void add(
             final byte kind, final long entryTerm, final DirectBuffer payload, final int offset, final int length) {
         final int start = offsets[last];
@@ -183,7 +187,7 @@ class FakeLog implements Consensus, LogView, Admin {
             reserve(2 * offsets.length, 2 * Math.max(end, bytes.capacity()));
         }
         last++;
-        LogRecord.encodeHeader(bytes, start, kind, last, entryTerm, TIMESTAMP_MS + last, payload, offset, length, crc);
+        LogRecord.encodeHeader(bytes, start, kind, last, entryTerm, timestampMs(last), payload, offset, length, crc);
         bytes.putBytes(start + LogRecord.HEADER_LENGTH, payload, offset, length);
         offsets[last] = end;
         terms[last] = entryTerm;
@@ -388,7 +392,7 @@ class FakeLog implements Consensus, LogView, Admin {
         return found;
     }
 
-    private LogRecord view(final long index, final LogRecord view) {
+    protected LogRecord view(final long index, final LogRecord view) {
         final int start = offsets[(int) index - 1];
         return view.wrap(bytes, start, offsets[(int) index] - start);
     }
@@ -513,7 +517,7 @@ class FakeLog implements Consensus, LogView, Admin {
     }
 
     /** The table is empty, and can only be read. */
-    Ports ports() {
+    public Ports ports() {
         final ReplicaLog empty = new LogFixture(1024).log;
         final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT);
         return new Ports(
