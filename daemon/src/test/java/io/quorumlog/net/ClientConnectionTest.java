@@ -220,7 +220,9 @@ class ClientConnectionTest {
 
     @Test
     void clientThatDoesNotReadIsHeldBackAndGetsEverythingInTheEnd() throws Exception {
-        final int requests = 2_000;
+        final int requests = 200;
+        // Padded, so that the requests take 32 KB without the replies taking gigabytes.
+        final String request = "READ 1" + " ".repeat(145) + "COUNT 1\r\n";
         try (Socket filler = node.client()) {
             for (int i = 0; i < 4; i++) {
                 filler.getOutputStream().write(append(new byte[MEBIBYTE]));
@@ -230,7 +232,7 @@ class ClientConnectionTest {
         try (Socket socket = node.client()) {
             final Thread writer = new Thread(() -> {
                 try {
-                    send(socket, "READ 1 COUNT 1\r\n".repeat(requests));
+                    send(socket, request.repeat(requests));
                     socket.shutdownOutput();
                 } catch (IOException e) {
                     throw new AssertionError(e);
