@@ -124,7 +124,8 @@ public final class MembershipChanges {
             return new ChangeResult.Delayed(obstacle);
         }
         if (next.member(self) != null) {
-            return new ChangeResult.Appended(raft.proposeMembership(next));
+            raft.proposeMembership(next);
+            return new ChangeResult.Appended();
         }
         if (nowNs - nextTransferNs >= 0) {
             nextTransferNs = nowNs + TRANSFER_PAUSE_TIMEOUTS * electionTimeoutNs;

@@ -29,9 +29,10 @@ public final class PeerDirectory {
     private int version;
     private boolean usesOnlySetting;
 
-    /** The membership at startup, if the setting lists all its members, and this node and another one elsewhere. */
+    /** The membership at startup if the whole cluster may be a copy on other machines; otherwise null. */
     private @Nullable Membership copied;
 
+    /** The members whose addresses in the setting differed from those in the log at startup. */
     private int[] displacedIds = {};
 
     /** Starts with the {@code cluster} setting. */
