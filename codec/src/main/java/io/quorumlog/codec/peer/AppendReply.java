@@ -36,6 +36,7 @@ public final class AppendReply extends PeerMessage {
     private static final int DISK_NEARLY_FULL = 8;
     private static final int OVER_SIZE_LIMIT = 16;
     private static final int LACKS_SPACE = 32;
+    private static final int LOW_MEMORY = 64;
 
     public AppendReply() {
         super(MessageKind.APPEND_REPLY, LENGTH);
@@ -141,6 +142,16 @@ public final class AppendReply extends PeerMessage {
 
     public AppendReply lacksSpace(final boolean on) {
         flag(FLAGS_OFFSET, LACKS_SPACE, on);
+        return this;
+    }
+
+    /** Whether the sender has too little memory for large transactions. */
+    public boolean isLowOnMemory() {
+        return flag(FLAGS_OFFSET, LOW_MEMORY);
+    }
+
+    public AppendReply lowOnMemory(final boolean on) {
+        flag(FLAGS_OFFSET, LOW_MEMORY, on);
         return this;
     }
 

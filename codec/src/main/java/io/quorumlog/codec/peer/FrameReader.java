@@ -23,6 +23,7 @@ public final class FrameReader {
     private final ReadIndexMessage readIndex = new ReadIndexMessage();
     private final MembersMessage members = new MembersMessage();
     private final ClockReading clockReading = new ClockReading();
+    private final BatchPart batchPart = new BatchPart();
 
     public FrameReader(final PeerLimits limits) {
         this.limits = limits;
@@ -89,6 +90,7 @@ public final class FrameReader {
             case MessageKind.READ_INDEX -> readIndex;
             case MessageKind.MEMBERS -> members;
             case MessageKind.CLOCK_READING -> clockReading;
+            case MessageKind.BATCH_PART -> batchPart;
             default -> null;
         };
     }

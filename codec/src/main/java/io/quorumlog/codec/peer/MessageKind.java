@@ -13,6 +13,7 @@ public final class MessageKind {
     public static final byte READ_INDEX = 9;
     public static final byte MEMBERS = 10;
     public static final byte CLOCK_READING = 11;
+    public static final byte BATCH_PART = 12;
 
     private MessageKind() {}
 }

@@ -15,8 +15,11 @@ public record PeerLimits(int maxEntryBytes) {
      */
     public static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    /** Maximum bytes of the records of an atomic batch with several client entries. A frame never splits a batch. */
+    /** Maximum bytes of the records of an atomic batch that fits one frame with any settings. */
     public static final int MAX_ATOMIC_BATCH_BYTES = 400 * 1024;
+
+    /** The same for a batch that is sent as {@link BatchPart}s. It must fit one log file. */
+    public static final int MAX_LARGE_BATCH_BYTES = 32 * 1024 * 1024;
 
     /** Room for the table entry that records the writer of a single large entry. */
     public static final int TABLE_ALLOWANCE_BYTES = 256;

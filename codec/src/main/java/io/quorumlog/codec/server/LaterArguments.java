@@ -2,6 +2,7 @@ package io.quorumlog.codec.server;
 
 import static io.quorumlog.codec.server.RespLimits.MAX_STREAM_ARGUMENTS;
 
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,14 +15,18 @@ final class LaterArguments {
     private static final int STRIDE = 32;
     private static final int CR_LF_LENGTH = 2;
 
-    private final int[] offsets = new int[MAX_STREAM_ARGUMENTS / STRIDE];
-    private final int[] lengths = new int[MAX_STREAM_ARGUMENTS / STRIDE];
+    private int[] offsets = {};
+    private int[] lengths = {};
     private int current;
     private int offset;
     private int length;
 
     void add(final int argument, final int relativeOffset, final int argumentLength) {
         if (argument % STRIDE == 0 && argument < MAX_STREAM_ARGUMENTS) {
+            if (argument / STRIDE >= offsets.length) {
+                offsets = Arrays.copyOf(offsets, 2 * argument / STRIDE);
+                lengths = Arrays.copyOf(lengths, offsets.length);
+            }
             offsets[argument / STRIDE] = relativeOffset;
             lengths[argument / STRIDE] = argumentLength;
         }

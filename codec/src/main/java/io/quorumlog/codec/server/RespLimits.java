@@ -11,9 +11,9 @@ public final class RespLimits {
      */
     public static final int MAX_ARGUMENTS = 1024;
     /** The same for a stream command that is sent as an array. Checking that many IDs or keys takes a few milliseconds. */
-    public static final int MAX_STREAM_ARGUMENTS = 16 * 1024;
+    public static final int MAX_STREAM_ARGUMENTS = 150_000;
     /** Most arguments of a stream command that is skipped while the connection stays open. */
-    public static final int MAX_SKIPPED_ARGUMENTS = 1024 * 1024;
+    public static final int MAX_SKIPPED_ARGUMENTS = 4 * 1024 * 1024;
 
     /**
      * Longest bulk string in bytes that is skipped while the connection stays open. A greater length comes from a
@@ -57,7 +57,7 @@ public final class RespLimits {
 
     private RespLimits() {}
 
-    private static void check(boolean holds, String otherwise) {
+    private static void check(final boolean holds, final String otherwise) {
         if (!holds) {
             throw new AssertionError(otherwise);
         }

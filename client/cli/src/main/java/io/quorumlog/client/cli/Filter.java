@@ -1,7 +1,5 @@
 package io.quorumlog.client.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.quorumlog.client.HistoryChangedException;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
@@ -18,7 +16,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +40,8 @@ final class Filter {
 
     /** Longer xadd lines run one at a time, which bounds the memory of those that are read ahead. */
     private static final int SHORT_LINE_BYTES = 8 * 1024;
+
+    private static final List<String> OWN_STREAM_COMMANDS = List.of("xtail", "streams", "groups", "consumers");
 
     private final QuorumLogClient client;
     private final CommandRunner runner;
@@ -151,7 +150,8 @@ final class Filter {
 
     /** An import could never get past a line that fails, so a blank payload is an entry there too. */
     private List<byte[]> wordsOf(byte[] line) {
-        return runner.isEscaped() || runner.isNamedWriter() ? withBlankPayload(words(line), line) : words(line);
+        List<byte[]> words = words(line, runner.isEscaped());
+        return runner.isEscaped() || runner.isNamedWriter() ? withBlankPayload(words, line) : words;
     }
 
     private boolean carryOut(Step step) throws InterruptedException {
@@ -323,21 +323,14 @@ final class Filter {
         return end == line.length ? words : List.of(words.get(0), Arrays.copyOfRange(line, end + 1, line.length));
     }
 
-    static List<byte[]> words(byte[] line) {
+    static List<byte[]> words(byte[] line, boolean isEscaped) {
         Request request = Request.ofLine(line);
         List<byte[]> words = new ArrayList<>(request.argumentCount());
         for (int i = 0; i < request.argumentCount(); i++) {
             words.add(request.argumentBytes(i));
         }
-        int marker = StreamWrites.restMarker(words);
-        if (marker >= 0) {
-            int value = request.argumentOffset(marker) + request.argumentLength(marker) + 1;
-            words.subList(marker, words.size()).clear();
-            words.add(Arrays.copyOfRange(line, Math.min(value, line.length), line.length));
-        } else if (request.hasMergedWords()) {
-            String rest = new String(words.remove(words.size() - 1), ISO_8859_1);
-            Pattern.compile("[ \t]+").splitAsStream(rest).forEach(word -> words.add(word.getBytes(ISO_8859_1)));
-        }
-        return words;
+        boolean isForStreams = !words.isEmpty()
+                && (request.isAsInRedis() || OWN_STREAM_COMMANDS.contains(CommandRunner.command(words)));
+        return isForStreams ? StreamWrites.words(line, isEscaped) : words;
     }
 }

@@ -219,7 +219,7 @@ final class Prompt {
         }
         longestTyped = Math.max(longestTyped, typed.length());
         for (String command : commands(typed, !isPastedBehind)) {
-            List<byte[]> words = Filter.words(command.getBytes(StandardCharsets.UTF_8));
+            List<byte[]> words = Filter.words(command.getBytes(StandardCharsets.UTF_8), runner.isEscaped());
             if (words.isEmpty()) {
                 continue;
             }

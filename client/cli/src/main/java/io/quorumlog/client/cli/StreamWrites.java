@@ -4,6 +4,7 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.codec.server.QuotedWords;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,14 +25,37 @@ final class StreamWrites {
 
     /** The position of the {@code --} in an xadd; -1 if there is none. */
     static int restMarker(List<byte[]> words) {
-        if (words.size() > FIRST_VALUE && CommandRunner.command(words).equals(XADD)) {
-            for (int i = FIRST_VALUE; i < words.size(); i++) {
-                if (Arrays.equals(words.get(i), REST)) {
-                    return i;
-                }
+        for (int i = 0; i < words.size(); i++) {
+            if (isMarker(words.subList(0, i), words.get(i))) {
+                return i;
             }
         }
         return -1;
+    }
+
+    private static boolean isMarker(List<byte[]> before, byte[] word) {
+        return before.size() >= FIRST_VALUE
+                && Arrays.equals(word, REST)
+                && CommandRunner.command(before).equals(XADD);
+    }
+
+    /** Splits the line of a stream command. With {@code isEscaped}, the caller will unescape each word once more. */
+    static List<byte[]> words(byte[] line, boolean isEscaped) {
+        List<byte[]> words = new ArrayList<>();
+        for (QuotedWords reader = new QuotedWords(line); reader.hasNext(); ) {
+            byte[] word = reader.next();
+            if (!reader.wasQuoted() && isMarker(words, word)) {
+                words.add(reader.rest());
+                break;
+            }
+            words.add(
+                    isEscaped && reader.wasQuoted()
+                            ? new String(word, StandardCharsets.ISO_8859_1)
+                                    .replace("\\", "\\\\")
+                                    .getBytes(StandardCharsets.ISO_8859_1)
+                            : word);
+        }
+        return words;
     }
 
     /** Returns the replies to the first commands, as {@link QuorumLogClient#commandsOnce} does. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LongLineTest {
     @Test
     void everyKeyOfALongLineIsAWordOfItsOwn() {
-        final List<byte[]> words = Filter.words(("del" + " key".repeat(2000) + " ").getBytes(US_ASCII));
+        final List<byte[]> words = Filter.words(("del" + " key".repeat(2000) + " ").getBytes(US_ASCII), false);
 
         assertEquals(2001, words.size());
         assertEquals("key", new String(words.get(2000), US_ASCII));
