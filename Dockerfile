@@ -59,7 +59,8 @@ HEALTHCHECK --interval=5s --timeout=2s --start-period=120s --retries=3 CMD ["/op
 # run-java becomes Java, which so is process 1: it gets the signal of `docker stop`. Further options: JDK_JAVA_OPTIONS.
 ENTRYPOINT ["/opt/quorumlog/run-java", "java", \
     "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash", "-Xshare:auto", \
-    "--sun-misc-unsafe-memory-access=allow", "-Xms16m", "-Xmx80m", "-XX:MaxDirectMemorySize=160m", \
+    "--sun-misc-unsafe-memory-access=allow", "-Xms16m", "-XX:MinRAMPercentage=31.25", "-XX:MaxRAMPercentage=31.25", \
+    "-XX:ErgoHeapSizeLimit=192m", "-XX:MaxDirectMemorySize=288m", \
     "-XX:ReservedCodeCacheSize=24m", "-Xss512k", "-XX:TrimNativeHeapInterval=10000", \
     "-XX:PerMethodTrapLimit=0", "-XX:TypeProfileLevel=0", \
     "-Dfile.encoding=UTF-8", "-XX:ErrorFile=/data/hs_err_pid%p.log", "-jar", "/opt/quorumlog/quorumlog-daemon.jar"]

@@ -101,6 +101,13 @@ public final class AuthState {
         return "NOPERM this user has no permissions to run the '" + command.lowerCaseName() + "' command";
     }
 
+    /** Returns to what a new connection has. */
+    public void logOut() {
+        passwordUser = null;
+        user = null;
+        apply(policy);
+    }
+
     /** Logs in as the default user. Returns the error, or null on success. */
     public @Nullable String logIn(final byte[] password) {
         return policy.users() == null

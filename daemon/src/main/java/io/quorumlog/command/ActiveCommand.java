@@ -1,5 +1,7 @@
 package io.quorumlog.command;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A command that blocks, streams, or waits for another thread. A connection has at most one, and runs no further request
  * until it is over.
@@ -62,6 +64,11 @@ public interface ActiveCommand {
 
     /** Ends it as soon as the current piece of output is complete. */
     default void interrupt() {}
+
+    /** Ends a wait for messages as if it had timed out, or with an error. Returns false if it is not in such a wait. */
+    default boolean unblock(final @Nullable String error) {
+        return false;
+    }
 
     /** The output has room again. */
     default void onRoom() {}

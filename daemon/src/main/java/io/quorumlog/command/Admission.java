@@ -43,6 +43,7 @@ public final class Admission {
         final RequestState request = context.request();
         if (request.freshRead == 0) {
             request.freshRead = consensus.requestFreshRead();
+            request.freshUpTo = request.arrived;
             request.freshDeadlineNs = consensus.nowNs() + consensus.uncertainAfterNs();
         }
         if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < request.freshDeadlineNs) {
@@ -64,6 +65,9 @@ public final class Admission {
         }
         if (context.pending().isFull()) {
             return Outcome.AFTER_FREE_SLOT;
+        }
+        if (context.proposer().staged().isOpen()) {
+            return Outcome.POLL;
         }
         if (!consensus.isLeader()) {
             if (command.is(CommandFlag.BLOCKS_IN_ELECTION)
@@ -97,14 +101,17 @@ public final class Admission {
         if (level < Level.STREAMS) {
             return null;
         }
-        if (!context.streams().isReady() || awaitsDisk(command, context)) {
+        if (!context.streams().isReady() || awaitsRoom(command, context)) {
             return Outcome.POLL;
         }
         return command.is(CommandFlag.SEARCHES) && !context.streams().work().mayStart() ? Outcome.YIELD : null;
     }
 
-    /** Whether the command needs space on a disk that is full, but not for long enough to refuse it. */
-    public static boolean awaitsDisk(final Command command, final CommandContext context) {
+    /** Whether the command needs space in the table or on a disk that may soon be freed. */
+    public static boolean awaitsRoom(final Command command, final CommandContext context) {
+        if (command.is(CommandFlag.GROWS_GROUP) && context.streams().awaitsPruning()) {
+            return true;
+        }
         final long fullNs =
                 command.is(CommandFlag.NEEDS_DISK_SPACE) ? context.consensus().diskFullForNs() : -1;
         return fullNs >= 0 && fullNs < DISK_WAIT_NS;

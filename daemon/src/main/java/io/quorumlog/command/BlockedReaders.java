@@ -1,18 +1,16 @@
 package io.quorumlog.command;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.quorumlog.stream.StreamChanges;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,21 +26,36 @@ public final class BlockedReaders {
     private static final int LEAST_WAKES = 4;
     private static final int MOST_WAKES = 256;
 
-    /** The name of a stream's queue of plain readers. */
-    private static final String PLAIN = "";
+    /** The plain readers of a stream, or those of one group. A ring, because a thousand workers may each be in dozens. */
+    private static final class Queue extends Place {
+        final long hash;
+        final byte[] name;
+        final byte @Nullable [] group;
+        /** The next queue with the same hash. */
+        @Nullable
+        Queue sibling;
 
-    private static final class Stream {
-        /** None is empty. */
-        final Map<String, Set<Reader>> queues = new LinkedHashMap<>(2);
-
-        boolean hasChanged;
+        Queue(final long hash, final byte[] name, final byte @Nullable [] group) {
+            super(null);
+            this.hash = hash;
+            this.name = name;
+            this.group = group;
+        }
     }
 
-    private record Place(long hash, String queue) {}
+    private static class Place {
+        final @Nullable Reader reader;
+        Place previous = this;
+        Place next = this;
+
+        Place(final @Nullable Reader reader) {
+            this.reader = reader;
+        }
+    }
 
     private final Ports ports;
-    private final Long2ObjectHashMap<Stream> streams = new Long2ObjectHashMap<>();
-    private final List<Stream> changed = new ArrayList<>();
+    private final Long2ObjectHashMap<Queue> streams = new Long2ObjectHashMap<>();
+    private final LongHashSet changed = new LongHashSet();
     private final Set<Reader> parked = new LinkedHashSet<>();
     private final Set<Reader> due = new LinkedHashSet<>();
     private final NavigableSet<Reader> timers = new TreeSet<>(
@@ -74,11 +87,15 @@ public final class BlockedReaders {
     public final class Reader {
         private final long number = ++readersTotal;
         private final List<Place> places = new ArrayList<>();
+        private final List<UnsafeBuffer> names;
+        private final byte @Nullable [] group;
         private final Runnable wake;
         private long deadlineNs;
         private boolean isParked;
 
-        private Reader(final Runnable wake) {
+        private Reader(final List<UnsafeBuffer> names, final byte @Nullable [] group, final Runnable wake) {
+            this.names = names;
+            this.group = group;
             this.wake = wake;
         }
 
@@ -96,11 +113,13 @@ public final class BlockedReaders {
             }
             isParked = true;
             parked.add(this);
-            for (final Place place : places) {
-                streams.computeIfAbsent(place.hash(), (long unused) -> new Stream())
-                        .queues
-                        .computeIfAbsent(place.queue(), unused -> new LinkedHashSet<>(2))
-                        .add(this);
+            for (final UnsafeBuffer name : names) {
+                final Place place = new Place(this);
+                place.next = queue(name, group);
+                place.previous = place.next.previous;
+                place.previous.next = place;
+                place.next.previous = place;
+                places.add(place);
             }
         }
 
@@ -115,8 +134,9 @@ public final class BlockedReaders {
             isParked = false;
             parked.remove(this);
             timers.remove(this);
-            due.remove(this);
             places.forEach(this::leave);
+            places.clear();
+            due.remove(this);
             if (parked.isEmpty()) {
                 ports.streams().listen(null);
                 changed.clear();
@@ -125,21 +145,42 @@ public final class BlockedReaders {
         }
 
         private void leave(final Place place) {
-            final Stream stream = streams.get(place.hash());
-            final Set<Reader> queue = stream == null ? null : stream.queues.get(place.queue());
-            if (stream == null || queue == null) {
-                return; // It has named the stream twice.
+            place.previous.next = place.next;
+            place.next.previous = place.previous;
+            if (place.previous instanceof Queue queue) {
+                if (place.next.reader == null) {
+                    remove(queue);
+                } else if (group != null) {
+                    due.add(place.next.reader);
+                }
             }
-            final boolean wasFirst = first(queue).number == number;
-            queue.remove(this);
-            if (queue.isEmpty()) {
-                stream.queues.remove(place.queue());
-            } else if (wasFirst && !place.queue().equals(PLAIN)) {
-                due.add(first(queue));
+        }
+    }
+
+    private Queue queue(final UnsafeBuffer name, final byte @Nullable [] group) {
+        final long hash = changes.hash(name);
+        for (Queue queue = streams.get(hash); queue != null; queue = queue.sibling) {
+            // Streams with the same hash must not share a group's queue, whose first reader speaks for all.
+            if (Arrays.equals(queue.group, group) && Arrays.equals(queue.name, name.byteArray())) {
+                return queue;
             }
-            if (stream.queues.isEmpty()) {
-                streams.remove(place.hash());
-            }
+        }
+        final Queue created = new Queue(hash, name.byteArray(), group);
+        created.sibling = streams.put(hash, created);
+        return created;
+    }
+
+    private void remove(final Queue empty) {
+        Queue before = null;
+        for (Queue queue = streams.get(empty.hash); queue != null && queue.next.reader != null; queue = queue.sibling) {
+            before = queue;
+        }
+        if (before != null) {
+            before.sibling = empty.sibling;
+        } else if (empty.sibling != null) {
+            streams.put(empty.hash, empty.sibling);
+        } else {
+            streams.remove(empty.hash);
         }
     }
 
@@ -151,15 +192,7 @@ public final class BlockedReaders {
      * @param wake runs before the iteration's entries are sent, so it may append
      */
     public Reader newReader(final List<UnsafeBuffer> names, final byte @Nullable [] group, final Runnable wake) {
-        final Reader reader = new Reader(wake);
-        for (final UnsafeBuffer name : names) {
-            // Streams with the same hash must not share a group's queue, whose first reader speaks for all.
-            final String queue = group == null
-                    ? PLAIN
-                    : name.capacity() + " " + new String(name.byteArray(), ISO_8859_1) + new String(group, ISO_8859_1);
-            reader.places.add(new Place(changes.hash(name), queue));
-        }
-        return reader;
+        return new Reader(names, group, wake);
     }
 
     /** For a change that does not show in the stream's row. */
@@ -168,10 +201,8 @@ public final class BlockedReaders {
     }
 
     private void markChanged(final long hash) {
-        final Stream stream = streams.get(hash);
-        if (stream != null && !stream.hasChanged) {
-            stream.hasChanged = true;
-            changed.add(stream);
+        if (streams.containsKey(hash)) {
+            changed.add(hash);
         }
     }
 
@@ -202,16 +233,21 @@ public final class BlockedReaders {
             noteLeader();
             due.addAll(parked);
         }
-        for (int i = 0; i < changed.size(); i++) {
-            changed.get(i).hasChanged = false;
-            changed.get(i)
-                    .queues
-                    .forEach((name, queue) -> due.addAll(name.equals(PLAIN) ? queue : Set.of(first(queue))));
+        if (!changed.isEmpty()) {
+            changed.forEachLong(this::collectReaders);
+            changed.clear();
         }
-        changed.clear();
         while (!timers.isEmpty()
                 && timers.first().deadlineNs <= ports.consensus().nowNs()) {
             due.add(timers.pollFirst());
+        }
+    }
+
+    private void collectReaders(final long hash) {
+        for (Queue queue = streams.get(hash); queue != null; queue = queue.sibling) {
+            for (Place place = queue.next; place.reader != null; place = queue.group == null ? place.next : queue) {
+                due.add(place.reader);
+            }
         }
     }
 

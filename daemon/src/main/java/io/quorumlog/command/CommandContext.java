@@ -30,6 +30,10 @@ public final class CommandContext {
     private @Nullable Transaction transaction; // kept for reuse
     private Runnable onWake = () -> {};
 
+    private final long openedNs;
+    private long lastRequestNs;
+    private @Nullable Command lastCommand;
+    private String name = "";
     private boolean isSubscriber;
     private boolean mayBlock = true;
 
@@ -52,6 +56,8 @@ public final class CommandContext {
         this.output = output;
         this.replies = new Replies(output, node.traffic().errors());
         this.pending = new PendingReplies(maxPendingReplies, node);
+        openedNs = ports.consensus().nowNs();
+        lastRequestNs = openedNs;
     }
 
     public NodeContext node() {
@@ -230,7 +236,7 @@ public final class CommandContext {
     /** To be called after each attempt to run a request. */
     public void onAttempt(final boolean isTaken) {
         if (isTaken) {
-            request.freshRead = 0;
+            request.freshRead = isFresh() ? request.freshRead : 0;
             request.retriesEndNs = Long.MIN_VALUE;
             request.restart();
         } else {
@@ -251,6 +257,36 @@ public final class CommandContext {
     }
 
     // Connection state.
+
+    public void onRequest(final @Nullable Command command) {
+        lastCommand = command;
+        lastRequestNs = ports.consensus().nowNs();
+    }
+
+    public @Nullable Command lastCommand() {
+        return lastCommand;
+    }
+
+    public long lastRequestNs() {
+        return lastRequestNs;
+    }
+
+    public long openedNs() {
+        return openedNs;
+    }
+
+    /** Empty if the client has set none. */
+    public String name() {
+        return name;
+    }
+
+    public void setName(final String newName) {
+        name = newName;
+    }
+
+    public boolean isBlocked() {
+        return active != null && active.isBlocked();
+    }
 
     /** Whether this connection has run a command. Pipelined commands are not recorded. */
     public boolean hasSent(final Command command) {
@@ -305,6 +341,7 @@ public final class CommandContext {
 
     /** Releases what the connection holds. */
     public void close() {
+        node.connections().remove(connectionId);
         pending.release();
         if (active != null) {
             active.onClose();

@@ -22,6 +22,10 @@ public interface Consensus {
     /** How long a disk has been too full for new messages of streams; negative if none is. */
     long diskFullForNs();
 
+    /** Why this leader can't replicate an atomic batch that exceeds one frame; null if it can. */
+    @Nullable
+    String largeBatchObstacle();
+
     /** False while this node leads and answers {@link #NOT_NOW}; true otherwise. */
     boolean acceptsAppends();
 

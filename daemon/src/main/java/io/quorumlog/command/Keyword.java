@@ -14,6 +14,7 @@ public enum Keyword {
     COUNT,
     ENTRIESADDED,
     ENTRIESREAD,
+    ERROR,
     FORCE,
     FRESH,
     FULL,
@@ -47,13 +48,14 @@ public enum Keyword {
     REPLICAS,
     RETRYCOUNT,
     SENTINELS,
-    SETINFO,
+
     SETNAME,
     SLAVES,
     STREAM,
     STREAMS,
     SYNC,
     TIME,
+    TIMEOUT,
     TYPE,
     XX;
 

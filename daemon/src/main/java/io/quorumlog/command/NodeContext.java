@@ -3,6 +3,8 @@ package io.quorumlog.command;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.status.Traffic;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the commands of all connections share. One thread. */
@@ -16,15 +18,22 @@ public final class NodeContext {
     private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
     private final LogRecord view = new LogRecord();
 
-    private final ReadMemory readMemory = new ReadMemory();
+    private final ReadMemory readMemory;
     // Watches and open transactions have no time limit, so they must not use what more important requests need.
-    private final ReadMemory watchMemory = new ReadMemory();
-    private final TransactionMemory writersMemory = new TransactionMemory(TransactionMemory.WRITERS_BYTES);
+    private final ReadMemory watchMemory = new ReadMemory(RequestLimits.SMALL.readBytes());
+    private final TransactionMemory writersMemory;
     private final TransactionMemory readersMemory = new TransactionMemory(TransactionMemory.READERS_BYTES);
     private final BlockedReaders blockedReaders;
+    private final RequestLimits limits;
+    private final Map<Long, CommandContext> connections = new LinkedHashMap<>();
     private @Nullable String lastLeaderAddress;
+    /** No slow transaction starts before this, so that other clients get their turn between two. */
+    public long nextSlowTransactionNs = Long.MIN_VALUE;
 
-    public NodeContext(final Ports ports, final long transferTimeoutNs) {
+    public NodeContext(final Ports ports, final long transferTimeoutNs, final RequestLimits limits) {
+        this.limits = limits;
+        readMemory = new ReadMemory(limits.readBytes());
+        writersMemory = new TransactionMemory(limits.queuedBytes());
         this.ports = ports;
         this.transferTimeoutNs = transferTimeoutNs;
         blockedReaders = new BlockedReaders(ports);
@@ -60,6 +69,15 @@ public final class NodeContext {
     /** How long a leadership transfer waits for its outcome when this node is cut off. */
     public long transferTimeoutNs() {
         return transferTimeoutNs;
+    }
+
+    public RequestLimits limits() {
+        return limits;
+    }
+
+    /** All open connections by their ID, oldest first. */
+    public Map<Long, CommandContext> connections() {
+        return connections;
     }
 
     public LostTerms lostTerms() {

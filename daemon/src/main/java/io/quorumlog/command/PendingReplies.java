@@ -1,5 +1,7 @@
 package io.quorumlog.command;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One connection's requests whose outcome is not known yet, in a ring of slots. Replies leave only from its head, so none
  * overtakes another, whatever leader changes lie between them. The ring grows up to its own bound, or as far as the bound on
@@ -46,6 +48,7 @@ public final class PendingReplies {
     private int width = PLAIN_WIDTH; // values per slot; grows with the first slot that has details
     private long head; // slot n is at n & (capacity - 1)
     private long tail;
+    private @Nullable LongReplies longReplies;
     private long deadlineNs = Long.MAX_VALUE;
 
     /** @param maxCapacity a power of two */
@@ -57,10 +60,13 @@ public final class PendingReplies {
     }
 
     public boolean isEmpty() {
-        return head == tail;
+        return head == tail && longReplies == null;
     }
 
     public boolean isFull() {
+        if (longReplies != null && longReplies.isFull()) {
+            return true;
+        }
         final int capacity = completions.length;
         return tail - head == capacity
                 && (capacity == maxCapacity || (capacity >= GUARANTEED_CAPACITY && !slots.hasRoomFor(capacity)));
@@ -68,6 +74,10 @@ public final class PendingReplies {
 
     /** Releases the ring and drops its requests. */
     public void release() {
+        if (longReplies != null) {
+            longReplies.close();
+            longReplies = null;
+        }
         slots.release(completions.length);
         completions = NO_COMPLETIONS;
         values = NO_VALUES;
@@ -120,7 +130,7 @@ public final class PendingReplies {
     /** Answers, in order, all requests that are decided. It stops while the client does not read, which bounds the output. */
     public void answer(final CommandContext context) {
         deadlineNs = Long.MAX_VALUE;
-        while (head < tail && !context.output().isOverfull()) {
+        while (writeLongReply() && head < tail && !context.output().isOverfull()) {
             final Completion completion = completions[slot(head)];
             final Fate fate = fate(context);
             if (fate == Fate.OPEN) {
@@ -137,6 +147,29 @@ public final class PendingReplies {
         if (isEmpty() && completions.length > GUARANTEED_CAPACITY && slots.isScarce()) {
             release();
         }
+    }
+
+    /** Gives the newest request a reply that its completion only starts or ends. */
+    public void attach(final ActiveCommand reply, final int heapBytes) {
+        longReplies = longReplies == null ? new LongReplies(slots) : longReplies;
+        longReplies.add(reply, heapBytes);
+    }
+
+    /** Null if there are none. */
+    public @Nullable LongReplies longReplies() {
+        return longReplies;
+    }
+
+    private boolean writeLongReply() {
+        if (longReplies == null) {
+            return true;
+        }
+        if (!longReplies.write()) {
+            deadlineNs = longReplies.first().deadlineNs();
+            return false;
+        }
+        longReplies = longReplies.isEmpty() ? null : longReplies;
+        return true;
     }
 
     // The oldest request, for its completion.

@@ -5,25 +5,42 @@ package io.quorumlog.command;
  * have an instance of their own.
  */
 public final class ReadMemory {
-    public static final int SHARED_BYTES = 4 * 1024 * 1024;
 
     /** Enough for a read of one stream with a billion messages. */
     private static final int GUARANTEED_BYTES = 2048;
 
+    private final int sharedBytes;
     private long takenBytes;
+
+    ReadMemory(final int sharedBytes) {
+        this.sharedBytes = sharedBytes;
+    }
 
     /** Changes the amount that one read holds. Returns false, and changes nothing, if there is no room. */
     public boolean resize(final int oldBytes, final int newBytes) {
-        final int growth = Math.max(GUARANTEED_BYTES, newBytes) - Math.max(GUARANTEED_BYTES, oldBytes);
-        if (takenBytes + growth > SHARED_BYTES) {
-            return false;
+        final boolean hasRoom = growth(oldBytes, newBytes) <= Math.max(0, freeBytes());
+        if (hasRoom) {
+            take(oldBytes, newBytes);
         }
-        takenBytes += growth;
-        return true;
+        return hasRoom;
+    }
+
+    /** Like {@link #resize}, for the reply to a change that is already made. */
+    public void take(final int oldBytes, final int newBytes) {
+        takenBytes += growth(oldBytes, newBytes);
+    }
+
+    private static long growth(final long oldBytes, final long newBytes) {
+        return Math.max(GUARANTEED_BYTES, newBytes) - Math.max(GUARANTEED_BYTES, oldBytes);
+    }
+
+    /** It may be negative. */
+    public long freeBytes() {
+        return sharedBytes - takenBytes;
     }
 
     /** Whether this much is free. To be asked before a change, which can't be undone. */
-    public boolean fits(final int bytes) {
-        return resize(0, bytes) && resize(bytes, 0);
+    public boolean fits(final long bytes) {
+        return growth(0, bytes) <= Math.max(0, freeBytes());
     }
 }

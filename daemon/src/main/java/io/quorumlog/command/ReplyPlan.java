@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -16,8 +15,10 @@ public final class ReplyPlan implements ReplyOutput {
     /** An estimate of a part's heap, without its arrays. */
     public static final int PART_BYTES = 160;
 
-    /** Of a list of rows. It leaves room for the rest of the plan. */
-    private static final int MAX_LIST_BYTES = ReadMemory.SHARED_BYTES - 16 * 1024;
+    /** Of the consumers, groups or pending messages in one reply, which is made in one step. */
+    public static final int MAX_LISTED = 150_000;
+    /** Longer text is kept in pieces, so that it is never copied as a whole. */
+    private static final int PIECE_BYTES = 64 * 1024;
 
     private static final int BYTES_PER_STEP = 4;
 
@@ -27,32 +28,62 @@ public final class ReplyPlan implements ReplyOutput {
         boolean write(CommandContext context);
     }
 
+    private static final class Text implements Part {
+        private final byte[] bytes;
+        private int written;
+
+        Text(final byte[] bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public boolean write(final CommandContext context) {
+            final ReplyOutput output = context.output();
+            final int piece = Math.min(bytes.length - written, output.room());
+            output.claim(piece).putBytes(output.claimedOffset(), bytes, written, piece);
+            output.commit(piece);
+            written += piece;
+            return written == bytes.length;
+        }
+    }
+
     /** Appends to this plan. */
     public final Replies replies;
 
     private final WorkBudget work;
-    private final long lastStep;
+    private final int maxBytes;
+    private long neededFrom;
     private final UnsafeBuffer text = new UnsafeBuffer(new byte[64]);
     private final List<Part> parts = new ArrayList<>();
-    private final IntArrayList partOffsets = new IntArrayList();
+
     private int length;
     private int partBytes;
-    private boolean isTooSlow;
-    private int writtenBytes;
+    private int listed;
+    private boolean readsLog;
     private int writtenParts;
 
     public ReplyPlan(final CommandContext context) {
         work = context.streams().work();
-        lastStep = work.steps() + WorkBudget.MAX_STEPS;
+        neededFrom = Math.max(1, context.streams().neededFrom());
+        maxBytes = context.node().limits().readBytes();
         replies = new Replies(this, context.node().traffic().errors());
         replies.speakResp3(context.replies().isResp3());
     }
 
     public ReplyPlan add(final Part part, final int heapBytes) {
+        endText();
         parts.add(part);
-        partOffsets.addInt(length);
+        readsLog = true;
         partBytes += heapBytes;
         return this;
+    }
+
+    private void endText() {
+        if (length > 0) {
+            parts.add(new Text(Arrays.copyOf(text.byteArray(), length)));
+            partBytes += length;
+            length = 0;
+        }
     }
 
     /** Counts further bytes toward the limits on replies. */
@@ -62,10 +93,14 @@ public final class ReplyPlan implements ReplyOutput {
     }
 
     public ReplyPlan addAll(final ReplyPlan other) {
-        parts.addAll(other.parts);
-        other.partOffsets.forEachInt(offset -> partOffsets.addInt(length + offset));
+        if (!other.parts.isEmpty()) {
+            endText();
+            parts.addAll(other.parts);
+        }
         partBytes += other.partBytes;
-        isTooSlow |= other.isTooSlow;
+        listed = Math.max(listed, other.listed);
+        readsLog |= other.readsLog;
+        neededFrom = Math.min(neededFrom, other.neededFrom);
         claim(other.length).putBytes(length, other.text, 0, other.length);
         commit(other.length);
         return this;
@@ -73,15 +108,21 @@ public final class ReplyPlan implements ReplyOutput {
 
     /** A loop that lists rows must stop when this is false, and then return {@link #asListing}. */
     public boolean mayContinue() {
-        isTooSlow = isTooSlow || work.steps() > lastStep;
-        return !isTooSlow && !isOverfull();
+        return expect(1);
+    }
+
+    /** The same for several rows at once. */
+    public boolean expect(final long rows) {
+        listed = (int) Math.min(MAX_LISTED + 1, listed + rows);
+        return listed <= MAX_LISTED && !isOverfull();
     }
 
     /** Makes this the result, or else an error if it has reached a limit. */
     public Result asListing(final Result result) {
         work.addSteps(bytes() / BYTES_PER_STEP);
-        return isOverfull() || isTooSlow
-                ? result.error("ERR the reply would " + (isTooSlow ? "take too long" : "exceed 4 MiB")
+        return !expect(0)
+                ? result.error("ERR the reply would exceed "
+                        + (isOverfull() ? maxBytes / RequestLimits.MIB + " MiB" : MAX_LISTED + " entries")
                         + "; ask for fewer entries, or delete unused groups and consumers")
                 : result.plan(this);
     }
@@ -92,10 +133,15 @@ public final class ReplyPlan implements ReplyOutput {
     }
 
     public boolean readsLog() {
-        return !parts.isEmpty();
+        return readsLog;
     }
 
-    /** Frees the spare room, and returns the encoded bytes. */
+    /** None of its messages is below this log index. */
+    public long neededFrom() {
+        return neededFrom;
+    }
+
+    /** Frees the spare room, and returns the encoded bytes of a short reply without messages. */
     public byte[] compact() {
         text.wrap(Arrays.copyOf(text.byteArray(), length));
         return text.byteArray();
@@ -106,28 +152,22 @@ public final class ReplyPlan implements ReplyOutput {
      * so that other readers can't starve it. Returns whether the reply is complete.
      */
     public boolean write(final CommandContext context) {
-        while (!isWritten() && context.output().room() > 0) {
-            final int end = writtenParts < parts.size() ? partOffsets.getInt(writtenParts) : length;
-            if (writtenBytes < end) {
-                final int piece = Math.min(end - writtenBytes, context.output().room());
-                context.replies().bytes(text, writtenBytes, piece);
-                writtenBytes += piece;
-            } else {
-                writtenParts += parts.get(writtenParts).write(context) ? 1 : 0;
-                if (!work.mayRead()) {
-                    break;
-                }
+        endText();
+        while (writtenParts < parts.size() && context.output().room() > 0) {
+            final Part part = parts.get(writtenParts);
+            writtenParts += part.write(context) ? 1 : 0;
+            if (!work.mayRead() && !(part instanceof Text)) {
+                break;
             }
         }
-        return isWritten();
-    }
-
-    private boolean isWritten() {
-        return writtenBytes == length && writtenParts == parts.size();
+        return writtenParts == parts.size();
     }
 
     @Override
     public MutableDirectBuffer claim(final int claimed) {
+        if (length >= PIECE_BYTES) {
+            endText();
+        }
         if (length + claimed > text.capacity()) {
             text.wrap(Arrays.copyOf(text.byteArray(), length + Math.max(claimed, length / 2)));
         }
@@ -151,7 +191,7 @@ public final class ReplyPlan implements ReplyOutput {
 
     @Override
     public boolean isOverfull() {
-        return bytes() > MAX_LIST_BYTES;
+        return bytes() > maxBytes - 16 * 1024;
     }
 
     @Override

@@ -14,8 +14,11 @@ public final class RequestState {
     long firstSeenNs;
     long lastAttemptNs;
 
-    /** 0 unless the request waits for a fresh read. */
+    /** The fresh read that was requested after the request had arrived; 0 if there is none. */
     long freshRead;
+    // Offsets in the connection's input: what has arrived, and what had when that read was requested.
+    long arrived;
+    long freshUpTo;
 
     long freshDeadlineNs;
 
@@ -28,6 +31,12 @@ public final class RequestState {
     private int position;
     private long total;
     private int changedParts;
+
+    /** A pipeline's reads share the fresh read that was requested after they had all arrived. */
+    public void onOffered(final long requestEnd, final long inputEnd) {
+        arrived = inputEnd;
+        freshRead = requestEnd <= freshUpTo ? freshRead : 0;
+    }
 
     public Prefetcher prefetcher() {
         return prefetcher;

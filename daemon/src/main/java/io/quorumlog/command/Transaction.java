@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * has {@link #COMMAND} as its number, and the request in RESP as its payload.
  */
 public final class Transaction {
-    public static final int MAX_COMMANDS = 1000;
-    /** Of all payloads and requests together, unless there is only one. */
-    public static final int MAX_PAYLOAD_BYTES = 256 * 1024;
+
     /** As a condition: there is none. */
     public static final long UNCONDITIONAL = -1;
 
@@ -31,6 +29,13 @@ public final class Transaction {
         void onAppend(long seq, DirectBuffer payload, int offset, int length, boolean isLast);
     }
 
+    /** An EXEC that continues in a later iteration. */
+    public interface Run {
+        Outcome resume();
+
+        void cancel();
+    }
+
     private final NodeContext node;
     private final WatchedKeys watched;
     private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
@@ -40,12 +45,15 @@ public final class Transaction {
     private boolean isOpen;
     private boolean isSupported;
     private @Nullable String failure;
-    private long beganNs;
+    private RequestLimits limits = RequestLimits.SMALL;
+    private @Nullable Run run;
+    private boolean wasSlow;
+    private long activeNs;
     private int appends;
     private int payloadBytes;
     private int commands;
     private int commandBytes;
-    private int attempts;
+
     private long condition;
 
     private long writer;
@@ -66,12 +74,13 @@ public final class Transaction {
         isOpen = true;
         isSupported = supported;
         failure = null;
-        beganNs = nowNs;
+        activeNs = nowNs;
+        limits = mayAppend ? node.limits() : RequestLimits.SMALL;
         appends = 0;
         payloadBytes = 0;
         commands = 0;
         commandBytes = 0;
-        attempts = 0;
+
         condition = UNCONDITIONAL;
         writer = 0;
         firstSeq = 0;
@@ -93,7 +102,11 @@ public final class Transaction {
             final int offset,
             final int length,
             final long nowNs) {
-        if (isAborted(violation(newWriter, seq, length))) {
+        // A writer's runs must fit one table entry.
+        final String ofWriter =
+                (writer | newWriter) == 0 ? null : exceeded(RequestLimits.SMALL, appends + 1, payloadBytes + length);
+        if (isAborted(violation(newWriter, seq, length))
+                || isAborted(ofWriter == null ? null : "with a writer, " + ofWriter)) {
             return true;
         }
         final int at = usedBytes();
@@ -157,12 +170,9 @@ public final class Transaction {
     }
 
     private @Nullable String violation(final long newWriter, final long seq, final int length) {
-        if (appends + commands == MAX_COMMANDS) {
-            return "a transaction is limited to " + MAX_COMMANDS + " commands; nothing was appended";
-        }
-        if (appends + commands > 0 && payloadBytes + commandBytes + length > MAX_PAYLOAD_BYTES) {
-            return "the payloads of a transaction are limited to 256 KiB (" + MAX_PAYLOAD_BYTES
-                    + " bytes) in total; nothing was appended";
+        final String limit = exceeded(limits, appends + commands + 1, payloadBytes + commandBytes + length);
+        if (limit != null) {
+            return node.limits().equals(RequestLimits.SMALL) ? limit + "; larger ones need 512 MiB of memory" : limit;
         }
         if (newWriter != 0 && writer != 0 && (newWriter != writer || seq <= lastSeq)) {
             return "a transaction may have only one writer, and its sequence numbers must rise; nothing was appended";
@@ -170,8 +180,19 @@ public final class Transaction {
         return null;
     }
 
+    private static @Nullable String exceeded(final RequestLimits most, final int count, final int bytes) {
+        if (count > most.transactionCommands()) {
+            return "a transaction is limited to " + most.transactionCommands() + " commands; nothing was appended";
+        }
+        return count > 1 && bytes > most.transactionBytes()
+                ? "the payloads of a transaction are limited to " + most.transactionBytes() / 1024 + " KiB ("
+                        + most.transactionBytes() + " bytes) in total; nothing was appended"
+                : null;
+    }
+
     private boolean ensure(final int needed, final long nowNs) {
         if (needed > bytes.length) {
+            activeNs = nowNs;
             final byte[] grown = memory.grow(this, bytes, needed, nowNs);
             if (grown == null) {
                 return false;
@@ -217,6 +238,9 @@ public final class Transaction {
     }
 
     private void release() {
+        if (run != null) {
+            run.cancel();
+        }
         memory.release(this, bytes);
         bytes = TransactionMemory.NOTHING;
         buffer.wrap(bytes);
@@ -235,8 +259,13 @@ public final class Transaction {
         return failure;
     }
 
-    long beganNs() {
-        return beganNs;
+    /** When it last needed more memory, or ran. */
+    long activeNs() {
+        return activeNs;
+    }
+
+    int maxBufferBytes() {
+        return limits.transactionBytes() + limits.transactionCommands() * HEADER_LENGTH;
     }
 
     public WatchedKeys watched() {
@@ -252,13 +281,28 @@ public final class Transaction {
         return commands > 0;
     }
 
-    /** How often EXEC has stopped because it had to read too much from the disk. */
-    public int attempts() {
-        return attempts;
+    public @Nullable Run run() {
+        return run;
     }
 
-    public int countAttempt() {
-        return ++attempts;
+    public void suspend(final Run unfinished, final long nowNs) {
+        run = unfinished;
+        activeNs = nowNs;
+    }
+
+    public void onRunEnded() {
+        wasSlow = run != null;
+        run = null;
+    }
+
+    /** Whether it is likely to take several iterations, because of its size or because the connection's last one did. */
+    public boolean mayBeSlow() {
+        return wasSlow || smallLimit() != null;
+    }
+
+    /** The limit of a node with little memory that it exceeds; null if there is none. */
+    public @Nullable String smallLimit() {
+        return exceeded(RequestLimits.SMALL, appends + commands, payloadBytes + commandBytes);
     }
 
     /** Of the appends. */

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
  * all wait for each other, and is aborted if it keeps others waiting for long.
  */
 final class TransactionMemory {
-    // The budgets for users that may append, and for all others.
-    static final int WRITERS_BYTES = 8 * 1024 * 1024;
+    /** The budget of the users that may not append. */
     static final int READERS_BYTES = 1024 * 1024;
 
     static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int FIRST_BYTES = 1024;
-    /** Buffers double up to this size, which holds any batch of several entries. */
+    /** A buffer up to this size is kept for reuse. */
     private static final int BATCH_BYTES = 272 * 1024;
 
     static final byte[] NOTHING = {};
@@ -38,14 +37,14 @@ final class TransactionMemory {
     /** Returns a buffer of at least this size with the contents of the old one, or null if the transaction must wait. */
     byte @Nullable [] grow(final Transaction transaction, final byte[] old, final int needed, final long nowNs) {
         final boolean takesSpare = spare.length >= needed && takenBytes + spare.length <= sharedBytes;
-        final int doubled = Math.min(BATCH_BYTES, Math.max(FIRST_BYTES, 2 * old.length));
+        final int doubled = Math.min(transaction.maxBufferBytes(), Math.max(FIRST_BYTES, 2 * old.length));
         final int size = takesSpare ? spare.length : Math.max(needed, doubled);
         while (size > FIRST_BYTES && takenBytes + size - old.length > sharedBytes && !holders.isEmpty()) {
             final Transaction oldest = holders.iterator().next();
             if (oldest == transaction) {
                 break;
             }
-            if (nowNs - oldest.beganNs() < PATIENCE_NS) {
+            if (nowNs - oldest.activeNs() < PATIENCE_NS) {
                 return null;
             }
             oldest.abort("the transaction was open for too long while others needed its memory; try again");

@@ -41,6 +41,7 @@ public final class LogReader {
     private final FileStateRecord snapshot = new FileStateRecord();
     private final ClientEntrySearch clients;
     private int copiedBytes;
+    private boolean isCopyPartial;
     private long verifiedBytes;
 
     LogReader(final RecordStream stream, final LogState state) {
@@ -69,6 +70,18 @@ public final class LogReader {
             final int maxBytes,
             final MutableDirectBuffer target,
             final int offset) {
+        return copyEntries(firstIndex, lastIndex, maxBytes, Integer.MAX_VALUE, target, offset);
+    }
+
+    /** The same, but of a first batch that exceeds {@code partBytes}, it copies only {@linkplain #isCopyPartial a part}. */
+    public long copyEntries(
+            final long firstIndex,
+            final long lastIndex,
+            final int maxBytes,
+            final int partBytes,
+            final MutableDirectBuffer target,
+            final int offset) {
+        isCopyPartial = false;
         final long limit = Math.min(lastIndex, state.lastIndex());
         final EntryCursor cursor = copyCursor(firstIndex);
         final boolean isToTheEnd = limit == state.lastIndex();
@@ -85,6 +98,10 @@ public final class LogReader {
                     cursor.seek(batchStart);
                     copied = beforeBatch;
                 }
+                break;
+            }
+            if (beforeBatch == 0 && isInBatch && copied + length > partBytes) {
+                isCopyPartial = true;
                 break;
             }
             final boolean hasMore = LogRecord.hasMore(record, 0);
@@ -154,6 +171,11 @@ public final class LogReader {
     /** See {@link RecordStream#diskReads}. */
     public long diskReads() {
         return stream.diskReads();
+    }
+
+    /** Whether the last call to {@link #copyEntries} has ended within a batch. */
+    public boolean isCopyPartial() {
+        return isCopyPartial;
     }
 
     /** Number of bytes copied by the last call to {@link #copyEntries}. */

@@ -41,6 +41,8 @@ final class RecordWriter {
     /** A record of at least 36 bytes takes at most 7 more in the stream, and the file index grows by 0.3%. */
     private static final int BATCH_OVERHEAD_SHARE = 5;
 
+    private static final int PROGRESS_BYTES = 128 * 1024;
+
     private final RecordStream stream;
     private final NodeIdentity identity;
     private final LogState state;
@@ -64,6 +66,10 @@ final class RecordWriter {
     /** Whether the last record is an entry of an unfinished atomic batch, so that no metadata record may follow. */
     private boolean isInBatch;
 
+    /** See {@link ReplicaLog#duringLargeBatch}. */
+    Runnable onProgress = () -> {};
+
+    private int bytesUntilProgress;
     private long bytesSinceMark;
     private long markedBefore;
     /** Whether a record other than a mark was written since the last mark. */
@@ -145,6 +151,13 @@ final class RecordWriter {
     private void prepareEntry(final int recordLength, final boolean hasMore) {
         if (!isInBatch) {
             prepare(recordLength, true);
+            bytesUntilProgress = PeerLimits.MAX_ATOMIC_BATCH_BYTES;
+        } else {
+            bytesUntilProgress -= recordLength;
+            if (bytesUntilProgress < 0) {
+                bytesUntilProgress = PROGRESS_BYTES;
+                onProgress.run();
+            }
         }
         isInBatch = hasMore;
     }
@@ -159,9 +172,8 @@ final class RecordWriter {
         return stream.fits(withOverhead(recordBytes), fileIndexLength() + HARD_STATE_RESERVE);
     }
 
-    /** Only a batch of at most two records exceeds the limit for atomic batches. */
     private static int withOverhead(final int recordBytes) {
-        return recordBytes + Math.min(recordBytes, PeerLimits.MAX_ATOMIC_BATCH_BYTES) / BATCH_OVERHEAD_SHARE;
+        return recordBytes + recordBytes / BATCH_OVERHEAD_SHARE;
     }
 
     boolean isInBatch() {

@@ -68,6 +68,11 @@ public final class ReplicaLog implements RaftLog {
         listener = newListener;
     }
 
+    /** Sets what runs at intervals while a large atomic batch is appended. It must not use the log. */
+    public void duringLargeBatch(final Runnable action) {
+        writer.onProgress = action;
+    }
+
     /** Appends an entry that is not part of an atomic batch. */
     public void appendEntry(
             final byte kind,

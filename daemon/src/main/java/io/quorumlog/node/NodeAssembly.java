@@ -128,11 +128,12 @@ final class NodeAssembly {
 
     TableMemory newTableMemory(final InetAddress bindAddress, final EventLoop events) throws CannotStartException {
         return new TableMemory(
-                config.tableBytes(),
-                netSettings(bindAddress),
-                events.memory(),
-                NetMemory.availableBytes(tls.context() != null),
-                events::limitClients);
+                        config.tableBytes(),
+                        netSettings(bindAddress),
+                        events.memory(),
+                        NetMemory.availableBytes(tls.context() != null),
+                        events::limitClients)
+                .withHeap(Runtime.getRuntime().maxMemory(), NetMemory.extraHeapBytes());
     }
 
     private NetSettings netSettings(final InetAddress bindAddress) {

@@ -69,7 +69,9 @@ record NodeEnvironment(
 
     @Override
     public TableLimits tableLimits() {
-        return TableLimits.DEFAULT.withTableBytes(tableMemory.tableBytes());
+        return TableLimits.DEFAULT
+                .withTableBytes(tableMemory.tableBytes())
+                .withLargeRequests(tableMemory.allowsLargeRequests());
     }
 
     @Override
@@ -116,6 +118,11 @@ record NodeEnvironment(
     @Override
     public void onTrim(final String report) {
         LOG.info(report);
+    }
+
+    @Override
+    public void onGroupPruned(final String report) {
+        LOG.warn(report);
     }
 
     @Override

@@ -35,12 +35,17 @@ final class TableMemory {
     /** The default leaves the clients more than their minimum. */
     private static final int DEFAULT_SHARE = 3;
 
+    private static final long LARGE_HEAP_BYTES = 128 * MIB;
+
     private final NetSettings settings;
     private final NetMemory buffers;
     private final long availableBytes;
     private final Consumer<NetMemory> limitBuffers;
     private final long mostBytes;
     private final long tableBytes;
+    private final long unusedBytes;
+    private long extraHeapBytes;
+    private boolean allowsLargeRequests;
 
     /**
      * @param configuredBytes {@code table-bytes}; 0 if it is not set
@@ -70,6 +75,19 @@ final class TableMemory {
         }
         final long fitting = Math.max(NodeConfig.MIN_TABLE_BYTES, spareBytes / DEFAULT_SHARE / MIB * MIB);
         tableBytes = configuredBytes > 0 ? configuredBytes : Math.min(TableLimits.DEFAULT.tableBytes(), fitting);
+        unusedBytes = spareBytes - tableBytes * 3 / 2;
+    }
+
+    /** Allows large requests if the heap suffices, and the table leaves the memory for {@link NetMemory#extraHeapBytes}. */
+    TableMemory withHeap(final long heapBytes, final long extraBytes) {
+        allowsLargeRequests = heapBytes >= LARGE_HEAP_BYTES && unusedBytes >= extraBytes;
+        extraHeapBytes = allowsLargeRequests ? extraBytes : 0;
+        beforeGrowth(0);
+        return this;
+    }
+
+    boolean allowsLargeRequests() {
+        return allowsLargeRequests;
     }
 
     /** The value of {@code table-bytes} that is in effect. */
@@ -85,6 +103,6 @@ final class TableMemory {
                     + " than this member's " + tableBytes + "; give this member as much memory as that leader, and"
                     + " start it again. Its data is intact");
         }
-        limitBuffers.accept(buffers.within(settings, availableBytes - bytes));
+        limitBuffers.accept(buffers.within(settings, availableBytes - extraHeapBytes - bytes));
     }
 }

@@ -20,4 +20,7 @@ public interface PeerTransport {
 
     /** Queues the first {@code length} bytes of what was claimed last; 0 gives the claim back. */
     void commit(int length);
+
+    /** Writes what is queued for the member that was claimed last now, instead of at the end of the iteration. */
+    default void writeClaimed() {}
 }

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -11,6 +12,7 @@ import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.Admin;
 import io.quorumlog.command.Ports;
+import io.quorumlog.command.RequestLimits;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
@@ -24,6 +26,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.Streams;
@@ -76,6 +79,9 @@ public final class Replica implements ReplicaPort {
     private final CatchUp catchUp;
     private final ReplicatedTable table;
     private final Proposer proposer;
+    private final MemberCapacity capacity;
+    private final EntrySender entrySender;
+    private final BatchAssembler assembler;
 
     private final Streams streams;
 
@@ -139,11 +145,21 @@ public final class Replica implements ReplicaPort {
         trace = traceOutput == null
                 ? new CoreTrace(log)
                 : new ActionTrace(config.memberId(), config.membership(), log, traceOutput);
+        capacity = new MemberCapacity(config.memberId(), log, surroundings.tableLimits(), directory);
+        entrySender = new EntrySender(log.reader(), transport, surroundings, limits);
         raft = new Raft(
                 raftConfig,
                 trace.log(),
-                trace.effects(
-                        new ReplicaEffects(log, transport, surroundings, events, levels, retention.disks(), limits)),
+                trace.effects(new ReplicaEffects(
+                        log,
+                        transport,
+                        surroundings,
+                        events,
+                        levels,
+                        retention.disks(),
+                        capacity,
+                        entrySender,
+                        limits)),
                 timeouts,
                 log.term(),
                 log.votedFor(),
@@ -163,6 +179,8 @@ public final class Replica implements ReplicaPort {
                 config, log, raft, directory, surroundings, levels, retention, trimmedFiles, membershipChanges, nowNs);
         table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
         log.listen(table);
+        log.duringLargeBatch(this::sendProgress);
+        assembler = new BatchAssembler(table.memory(), limits);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         final StreamSweeper sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
@@ -175,7 +193,7 @@ public final class Replica implements ReplicaPort {
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         consensus = new ReplicaConsensus(
-                config, log, raft, trace, surroundings, retention, proposer, freshReads, directory);
+                config, log, raft, trace, surroundings, retention, capacity, proposer, freshReads, directory);
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
                 config.memberId(),
@@ -191,7 +209,11 @@ public final class Replica implements ReplicaPort {
                 membershipChanges);
         sessions = new Sessions(
                 new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
-                new SessionSettings(config.maxEntryBytes(), HANDOVER_TIMEOUTS * config.electionTimeoutNs()));
+                new SessionSettings(
+                        config.maxEntryBytes(),
+                        SessionSettings.DEFAULT_MAX_PENDING_REPLIES,
+                        HANDOVER_TIMEOUTS * config.electionTimeoutNs(),
+                        table.limits().allowsLargeRequests() ? RequestLimits.LARGE : RequestLimits.SMALL));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
         final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
@@ -199,6 +221,7 @@ public final class Replica implements ReplicaPort {
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
         tasks = List.of(
                 new IdmpSweeper(raft, table, proposer, streams),
+                new GroupPruner(raft, table.rows(), streams, surroundings::onGroupPruned),
                 new SpaceReclaimer(
                         raft,
                         sessions,
@@ -223,6 +246,7 @@ public final class Replica implements ReplicaPort {
             peers.onMembership();
             levels.onMembership();
             retention.disks().onMembership();
+            capacity.onMembership();
             measures.onMembership(directory.members());
             if (!directory.members().equals(reportedMembers)) {
                 reportedMembers = directory.members();
@@ -256,6 +280,10 @@ public final class Replica implements ReplicaPort {
     @Override
     public void onPeerMessage(final int from, final PeerMessage message) {
         proposer.endBatch();
+        if (message instanceof BatchPart part) {
+            onBatchPart(from, part);
+            return;
+        }
         if (message instanceof ReadIndexMessage read) {
             freshReads.onMessage(from, read);
             return;
@@ -274,12 +302,39 @@ public final class Replica implements ReplicaPort {
             clusterIdCheck.checkSnapshot(from, start);
         } else if (message instanceof AppendReply reply) {
             retention.disks().onReply(from, reply);
+            capacity.onReply(from, reply);
         }
         raft.onMessage(from, message);
         followMembership();
         if (message instanceof AppendEntries entries && entries.term() == raft.term()) {
             catchUp.onLeaderCommit(raft, entries.leaderCommit(), nowNs);
         }
+    }
+
+    private void sendProgress() {
+        directory
+                .members()
+                .ids()
+                .filter(id -> id != config.memberId())
+                .forEach(id -> entrySender.sendProgress(id, config.memberId(), raft.term()));
+    }
+
+    private void onBatchPart(final int from, final BatchPart part) {
+        raft.onAlive(from);
+        raft.onEntriesInFlight(from, part.term());
+        if (from == raft.leaderId() && part.term() == raft.term()) {
+            entrySender.sendProgress(from, config.memberId(), raft.term());
+        }
+        final PeerMessage whole = part.isEmpty() || part.term() < raft.term() ? null : assembler.add(part);
+        if (whole != null) {
+            onPeerMessage(from, whole);
+            assembler.release();
+        }
+    }
+
+    @Override
+    public boolean hasReceivedEnough() {
+        return table.hasReceivedEnough();
     }
 
     @Override
@@ -324,6 +379,7 @@ public final class Replica implements ReplicaPort {
     public void onPeerConnection(final int member, final boolean up) {
         proposer.endBatch();
         freshReads.onConnection(member);
+        entrySender.onConnection(member);
         trace.onConnection(member, up);
         events.onConnection(member, up);
         levels.onConnection(member, up);
@@ -345,8 +401,10 @@ public final class Replica implements ReplicaPort {
         sessions.wakeBlockedReaders();
         proposer.endBatch();
         raft.fireTimers();
+        assembler.onTerm(raft.term());
+        proposer.staged().discardIfStale();
         table.onIteration();
-        for (int i = 0; i < tasks.size(); i++) {
+        for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             tasks.get(i).onIteration(nowNs);
         }
         if (nowNs >= markDeadlineNs) {

@@ -24,6 +24,7 @@ final class ReplicaConsensus implements Consensus {
     private final CoreTrace trace;
     private final ReplicaEnvironment surroundings;
     private final Retention retention;
+    private final MemberCapacity capacity;
     private final Proposer proposer;
     private final FreshReads freshReads;
     private final PeerDirectory directory;
@@ -36,6 +37,7 @@ final class ReplicaConsensus implements Consensus {
             final CoreTrace trace,
             final ReplicaEnvironment surroundings,
             final Retention retention,
+            final MemberCapacity capacity,
             final Proposer proposer,
             final FreshReads freshReads,
             final PeerDirectory directory) {
@@ -45,6 +47,7 @@ final class ReplicaConsensus implements Consensus {
         this.trace = trace;
         this.surroundings = surroundings;
         this.retention = retention;
+        this.capacity = capacity;
         this.proposer = proposer;
         this.freshReads = freshReads;
         this.directory = directory;
@@ -62,6 +65,11 @@ final class ReplicaConsensus implements Consensus {
     @Override
     public long diskFullForNs() {
         return retention.diskFullForNs(nowNs);
+    }
+
+    @Override
+    public @Nullable String largeBatchObstacle() {
+        return capacity.largeBatchObstacle();
     }
 
     long answerOf(final long proposed) {

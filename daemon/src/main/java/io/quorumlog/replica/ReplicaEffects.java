@@ -6,7 +6,6 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteReply;
-import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.raft.RoleKind;
@@ -22,10 +21,9 @@ final class ReplicaEffects implements RaftEffects {
     private final DiskPressure disks;
     /** The most bytes of entries in one message: no member takes more. */
     private final int maxEntriesBytes;
-    /** The largest first entry of a message. This leaves room for the rest of its atomic batch. */
-    private final int maxFirstBytes;
 
-    private final AppendEntries frame = new AppendEntries();
+    private final EntrySender entries;
+    private final MemberCapacity capacity;
     private final StartLog begin = new StartLog();
 
     ReplicaEffects(
@@ -35,6 +33,8 @@ final class ReplicaEffects implements RaftEffects {
             final MemberEvents events,
             final Levels levels,
             final DiskPressure disks,
+            final MemberCapacity capacity,
+            final EntrySender entries,
             final PeerLimits limits) {
         this.log = log;
         this.transport = transport;
@@ -43,13 +43,15 @@ final class ReplicaEffects implements RaftEffects {
         this.levels = levels;
         this.disks = disks;
         maxEntriesBytes = limits.maxFrameBytes() - AppendEntries.LENGTH;
-        maxFirstBytes = Math.max(PeerLimits.MAX_BATCH_BYTES, limits.maxRecordBytes());
+        this.capacity = capacity;
+        this.entries = entries;
     }
 
     @Override
     public void send(final int to, final PeerMessage message) {
         if (message instanceof AppendReply reply) {
             disks.report(reply);
+            capacity.report(reply);
         }
         final int length = message.frameLength();
         final MutableDirectBuffer target = transport.claim(to, length);
@@ -65,25 +67,7 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public long sendEntries(final int to, final AppendEntries message, final long firstIndex, final int maxBytes) {
         final long last = lastIndexFor(to);
-        if (firstIndex > last) {
-            return firstIndex - 1;
-        }
-        final int firstBytes = log.reader().recordLength(firstIndex);
-        if (firstBytes > maxFirstBytes) {
-            surroundings.onEntryTooLarge(to, firstIndex, firstBytes - LogRecord.HEADER_LENGTH);
-            return firstIndex - 1;
-        }
-        final MutableDirectBuffer target = transport.claim(to, AppendEntries.LENGTH + maxEntriesBytes);
-        if (target == null) {
-            return firstIndex - 1;
-        }
-        final int offset = transport.claimedOffset();
-        target.putBytes(offset, message.buffer(), message.offset(), AppendEntries.LENGTH);
-        final long lastIndex =
-                log.reader().copyEntries(firstIndex, last, maxBytes, target, offset + AppendEntries.LENGTH);
-        frame.wrapForEntries(target, offset).entryBytes(log.reader().copiedBytes());
-        transport.commit(AppendEntries.LENGTH + log.reader().copiedBytes());
-        return lastIndex;
+        return firstIndex > last ? firstIndex - 1 : entries.send(to, message, firstIndex, last, maxBytes);
     }
 
     /** A member that does not speak the level to come gets no entry from the one on that raises it. */

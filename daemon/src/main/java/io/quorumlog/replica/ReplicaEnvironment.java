@@ -71,6 +71,14 @@ public interface ReplicaEnvironment {
         return Integer.MAX_VALUE;
     }
 
+    /** A batch above this size is sent in parts even if it fits a frame. Only tests lower it. */
+    default int batchPartBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Called when a leader has dropped rows without data from a group, because the table is filling. */
+    default void onGroupPruned(final String report) {}
+
     default TableLimits tableLimits() {
         return TableLimits.DEFAULT;
     }

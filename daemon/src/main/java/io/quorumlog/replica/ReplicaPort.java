@@ -130,4 +130,9 @@ public interface ReplicaPort {
 
     /** Low half of the cluster's id; 0 until the id is committed. */
     long clusterIdLow();
+
+    /** Whether the peers' further frames should wait for the next iteration. */
+    default boolean hasReceivedEnough() {
+        return false;
+    }
 }

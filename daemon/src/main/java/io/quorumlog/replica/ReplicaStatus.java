@@ -164,7 +164,7 @@ final class ReplicaStatus {
     }
 
     private static NodeStatus.Table table(final Streams streams) {
-        return streams.isReady()
+        return streams.isLoaded()
                 ? new NodeStatus.Table(streams.count(), streams.tableBytes(), streams.maxTableBytes())
                 : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.maxTableBytes());
     }

@@ -13,6 +13,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.RequestLimits;
 import io.quorumlog.command.compat.Subscriptions;
 import org.agrona.DirectBuffer;
 
@@ -50,6 +51,7 @@ public final class ClientSession {
     private boolean needsMore; // the unconsumed bytes are less than a request
     private boolean inputExhausted = true; // the unconsumed bytes hold no whole request
     private boolean inputEnded;
+    private long consumedTotal;
     private boolean isClosed;
     private boolean isHttp;
     private boolean isSubscriber;
@@ -73,9 +75,13 @@ public final class ClientSession {
         onPermission();
     }
 
-    /** Only a client that may append needs large requests, so the others get no memory for them. */
+    /** Only a client that may append needs large requests, but a reader may name many streams. */
     private void onPermission() {
         parser.holdLarge(context.auth().permission().implies(Permission.APPEND));
+        final int listBytes = context.auth().permission().implies(Permission.APPEND)
+                ? context.node().limits().longListBytes()
+                : RequestLimits.MIB;
+        parser.holdLongLists(isUnauthenticated() ? 0 : listBytes);
     }
 
     // Input.
@@ -100,7 +106,14 @@ public final class ClientSession {
                 case NEED_MORE -> needsMore = true;
                 case EMPTY_LINE, SKIPPING -> position += parser.consumed();
                 case REQUEST -> {
+                    context.request()
+                            .onOffered(
+                                    consumedTotal + position - offset + parser.consumed(),
+                                    consumedTotal + limit - offset);
                     taken = interruptActive() && dispatch(parser.request());
+                    if (!taken) {
+                        parser.retain();
+                    }
                     position += taken ? parser.consumed() : 0;
                     context.onAttempt(taken);
                 }
@@ -136,6 +149,7 @@ public final class ClientSession {
         if (context.hasQuit()) {
             position = limit;
         }
+        consumedTotal += position - offset;
         inputExhausted = position == limit || needsMore;
         publishChanges();
         sessions.onChange(this);
@@ -176,6 +190,7 @@ public final class ClientSession {
 
     private boolean dispatch(final Request request) {
         final Command command = request.command();
+        context.onRequest(command);
         if (!isTaken(sessions.dispatcher().dispatch(command, request, context))) {
             return false;
         }
@@ -244,9 +259,14 @@ public final class ClientSession {
         return !isClosed && active != null && active.isBlocked() && !inputEnded;
     }
 
-    /** How many bytes, from the first unconsumed one, the session needs. At most {@code max-entry-bytes} plus 64 KiB. */
+    /** How many bytes, from the first unconsumed one, the session needs.  */
     public int bytesNeeded() {
         return needsMore ? parser.bytesNeeded() : 1;
+    }
+
+    /** See {@link RequestParser#bytesExpected}. */
+    public int bytesExpected() {
+        return parser.bytesExpected();
     }
 
     /** The client has closed its sending side. Whole requests among the unconsumed bytes still run, but none blocks. */
@@ -260,6 +280,9 @@ public final class ClientSession {
 
     /** Writes what can be written now. Call it when the output has room again, and then offer the unconsumed input. */
     public void onProgress() {
+        if (pending.longReplies() != null) {
+            pending.longReplies().first().onRoom();
+        }
         if (context.active() != null) {
             context.active().onRoom();
         }
@@ -282,6 +305,10 @@ public final class ClientSession {
             return;
         }
         pending.answer(context);
+        if (pending.longReplies() != null && pending.longReplies().first().isBroken()) {
+            close();
+            return;
+        }
         final ActiveCommand active = context.active();
         if (active != null) {
             active.resume();
@@ -297,7 +324,8 @@ public final class ClientSession {
         if (!isSubscriber || isFinished() || isEchoing) {
             return;
         }
-        final ActiveCommand active = context.active();
+        final ActiveCommand active =
+                pending.longReplies() != null ? pending.longReplies().first() : context.active();
         if ((active == null || !active.isMidReply()) && !output.isOverfull()) {
             Subscriptions.of(context).publishChanges();
         }
@@ -324,7 +352,7 @@ public final class ClientSession {
 
     /** Whether it waits only for something that will wake it. */
     boolean isParked() {
-        return hasParkedCommand() && pending.isEmpty();
+        return hasParkedCommand() && pending.isEmpty() && pinnedIndex() == Long.MAX_VALUE;
     }
 
     boolean hasParkedCommand() {
@@ -342,7 +370,11 @@ public final class ClientSession {
 
     /** See {@link ActiveCommand#pinnedIndex}. */
     long pinnedIndex() {
-        return context.active() == null ? Long.MAX_VALUE : context.active().pinnedIndex();
+        return Math.min(
+                pending.longReplies() == null
+                        ? Long.MAX_VALUE
+                        : pending.longReplies().pinnedIndex(),
+                context.active() == null ? Long.MAX_VALUE : context.active().pinnedIndex());
     }
 
     boolean hasNewEntries() {

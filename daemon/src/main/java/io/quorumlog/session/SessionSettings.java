@@ -2,6 +2,7 @@ package io.quorumlog.session;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.command.ReplySlots;
+import io.quorumlog.command.RequestLimits;
 
 /**
  * The node's settings that concern sessions.
@@ -11,7 +12,7 @@ import io.quorumlog.command.ReplySlots;
  *     further when there are as many
  * @param transferTimeoutNs how long TRANSFER waits to know what came of it, nanoseconds
  */
-public record SessionSettings(int maxEntryBytes, int maxPendingReplies, long transferTimeoutNs) {
+public record SessionSettings(int maxEntryBytes, int maxPendingReplies, long transferTimeoutNs, RequestLimits limits) {
     /**
      * Some tens of milliseconds of the fastest pipeline. A request takes 20 bytes, so that a session costs at most 1.3
      * MiB of slots. {@link ReplySlots} bounds what all sessions may cost.
@@ -32,6 +33,6 @@ public record SessionSettings(int maxEntryBytes, int maxPendingReplies, long tra
 
     /** With {@link #DEFAULT_MAX_PENDING_REPLIES}. */
     public SessionSettings(final int maxEntryBytes, final long transferTimeoutNs) {
-        this(maxEntryBytes, DEFAULT_MAX_PENDING_REPLIES, transferTimeoutNs);
+        this(maxEntryBytes, DEFAULT_MAX_PENDING_REPLIES, transferTimeoutNs, RequestLimits.SMALL);
     }
 }

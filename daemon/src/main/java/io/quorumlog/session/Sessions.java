@@ -55,7 +55,7 @@ public final class Sessions {
     public Sessions(final Ports ports, final SessionSettings settings) {
         this.ports = ports;
         this.settings = settings;
-        this.node = new NodeContext(ports, settings.transferTimeoutNs());
+        this.node = new NodeContext(ports, settings.transferTimeoutNs(), settings.limits());
         this.dispatcher = new CommandDispatcher(node);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(ports);
@@ -68,6 +68,7 @@ public final class Sessions {
                 node, openedTotal, new AuthState(client, policy), output, settings.maxPendingReplies());
         final ClientSession session = new ClientSession(this, context, settings.maxEntryBytes());
         open.add(session);
+        node.connections().put(openedTotal, context);
         if (policy.denies(client)) {
             session.deny();
         }

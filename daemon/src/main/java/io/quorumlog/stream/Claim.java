@@ -24,8 +24,8 @@ public final class Claim {
     public boolean isForced;
     public boolean isJustId;
 
-    // The results.
-    public final IdList claimed = new IdList();
+    // The results of the last part.
+    public IdList claimed = new IdList();
     public final IdList dropped = new IdList();
     public int examined;
 
@@ -46,12 +46,15 @@ public final class Claim {
     }
 
     /**
-     * Examines the candidates in order, until {@code most} have changed or the batch is full, or too many nodes are read.
+     * Examines the next candidates, until {@code most} have changed or the batch is full, or too many nodes are read.
      *
      * @param countsDropped whether dropped messages count towards {@code most}
      * @return false if Raft accepts nothing now; it has then changed nothing
      */
-    public boolean run(final int most, final boolean countsDropped) {
+    public boolean run(final int end, final int most, final boolean countsDropped) {
+        hasChanged = false;
+        claimed = new IdList();
+        dropped.clear();
         if (lastId.compare(groups.row().lastId()) > 0) {
             if (!reserve()) {
                 return false;
@@ -60,9 +63,7 @@ public final class Claim {
         }
         final StreamTree tree = streams.tree();
         streams.reader().beginChange();
-        for (;
-                examined < candidates.size() && claimed.size() + (countsDropped ? dropped.size() : 0) < most;
-                examined++) {
+        for (; examined < end && claimed.size() + (countsDropped ? dropped.size() : 0) < most; examined++) {
             if (!streams.reader().mayExtendChange()) {
                 break; // The prefetched nodes did not fit the cache.
             }

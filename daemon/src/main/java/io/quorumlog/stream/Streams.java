@@ -11,6 +11,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -24,6 +25,7 @@ public final class Streams {
     private final ReplicaLog log;
     private final ReplicatedTable table;
     private final RowMap rows;
+    private final StagedBatch staged;
     private final StreamRow stream = new StreamRow();
     private final StreamReader reader;
     private final WorkBudget work;
@@ -37,12 +39,15 @@ public final class Streams {
     private final Row row = new Row();
     private long wallMs;
     private boolean mayExpire;
+    /** The size of the table after the last pass of the {@link GroupPruner}. */
+    long prunedBytes;
 
     public Streams(
             final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
         this.log = log;
         this.table = table;
         rows = table.rows();
+        staged = proposer.staged();
         work = new WorkBudget(rows, table.limits().streamSeeks());
         reader = new StreamReader(log, proposer, work, 1);
         index = new StreamIndex(table, proposer, reader);
@@ -61,11 +66,13 @@ public final class Streams {
      * @param isExpiring whether this member leads and trusts its clock
      */
     public void time(final long wallClockMs, final boolean isExpiring) {
-        wallMs = wallClockMs;
-        mayExpire = isExpiring;
-
         work.onIteration();
-        groups.time(wallClockMs);
+        // As in Redis, time stands still during a transaction.
+        if (!staged.isOpen()) {
+            wallMs = wallClockMs;
+            mayExpire = isExpiring;
+            groups.time(wallClockMs);
+        }
     }
 
     /** The wall clock. The log's timestamps would stay in the future after a wrong clock has been corrected. */
@@ -73,7 +80,12 @@ public final class Streams {
         return wallMs;
     }
 
+    /** Whether commands may use the table: it is loaded, and no transaction holds it. */
     public boolean isReady() {
+        return isLoaded() && !staged.isOpen();
+    }
+
+    public boolean isLoaded() {
         return table.isReady();
     }
 
@@ -102,6 +114,16 @@ public final class Streams {
     /** The last eighth of the table is for the streams that exist, whose rows grow with the logarithm of their length. */
     public boolean hasRoom(final boolean isNewStream) {
         return rows.bytes() < maxTableBytes() - (isNewStream ? maxTableBytes() / 8 : 0);
+    }
+
+    /** Whether the selected group may get further pending messages. A large group stops before new streams are refused. */
+    public boolean hasRoomForPending() {
+        return groups.row().pending() < Groups.GUARANTEED_PENDING || rows.bytes() < maxTableBytes() / 32 * 27;
+    }
+
+    /** Whether commands that add consumers or pending messages must let the {@link GroupPruner} catch up. */
+    public boolean awaitsPruning() {
+        return rows.bytes() >= maxTableBytes() / 16 * 13 && rows.bytes() > prunedBytes + maxTableBytes() / 64;
     }
 
     /**
@@ -168,6 +190,12 @@ public final class Streams {
         return tree.withTrimmed(stream.trimmed);
     }
 
+    /** The selected stream's {@link StreamTree#snapshot}. */
+    public byte[] snapshot() {
+        index.writeDirtyNodes(stream);
+        return tree().snapshot();
+    }
+
     /** An index as it was at a {@link StreamTree#snapshot}. */
     public StreamTree tree(final byte[] snapshot) {
         return tree.restore(snapshot);
@@ -228,5 +256,20 @@ public final class Streams {
             }
         }
         return 0;
+    }
+
+    /** The number of streams with an expiry. Above {@code sample} streams, it is estimated from that many. */
+    public long countExpiring(final int sample) {
+        long visited = 0;
+        long expiring = 0;
+        stream.buffer.putByte(0, StreamRow.TYPE);
+        for (boolean has = rows.findAfter(stream.buffer, 0, 1, row);
+                has && StreamRow.isStream(row) && visited < sample;
+                has = rows.next(row)) {
+            stream.decodeValue(row);
+            visited++;
+            expiring += stream.expiresAtMs == 0 ? 0 : 1;
+        }
+        return expiring * count() / Math.max(1, visited);
     }
 }

@@ -19,6 +19,7 @@ public final class NativeMemory {
     private final LongConsumer beforeGrowth;
     private final LongArrayList addresses = new LongArrayList();
     private long bytes;
+    private final UnsafeBuffer temporary = new UnsafeBuffer(0, 0);
 
     /** @param beforeGrowth gets the new total, and throws if the node must stop instead */
     NativeMemory(final LongConsumer beforeGrowth) {
@@ -27,15 +28,28 @@ public final class NativeMemory {
 
     /** The content is undefined. */
     public UnsafeBuffer allocate(final int length) {
+        grow(length);
+        final long address = UnsafeApi.allocateMemory(length);
+        addresses.addLong(address);
+        return new UnsafeBuffer(address, length);
+    }
+
+    /** Resizes the one buffer that can be freed early, and keeps its content. 0 frees it. */
+    public UnsafeBuffer resizeTemporary(final int length) {
+        grow(length - temporary.capacity());
+        addresses.setLong(0, UnsafeApi.reallocateMemory(addresses.getLong(0), length));
+        temporary.wrap(addresses.getLong(0), length);
+        return temporary;
+    }
+
+    private void grow(final int length) {
         beforeGrowth.accept(bytes + length);
+        bytes += length;
         if (addresses.isEmpty()) {
+            addresses.addLong(0); // The temporary buffer's.
             final LongArrayList owned = addresses; // The action must not refer to this object.
             Shared.CLEANER.register(this, () -> owned.forEachOrderedLong(UnsafeApi::freeMemory));
         }
-        final long address = UnsafeApi.allocateMemory(length);
-        addresses.addLong(address);
-        bytes += length;
-        return new UnsafeBuffer(address, length);
     }
 
     /** The total of all allocations. */

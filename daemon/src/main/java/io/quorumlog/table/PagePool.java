@@ -2,6 +2,7 @@ package io.quorumlog.table;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -9,20 +10,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PagePool {
     private static final int SLAB_PAGES = 16;
 
-    private final NativeMemory memory;
+    private final IntFunction<UnsafeBuffer> memory;
     private final List<UnsafeBuffer> slabs = new ArrayList<>();
     private final IntArrayList released = new IntArrayList();
     /** The lowest ID that is neither taken nor released. */
     private int nextId;
 
-    PagePool(final NativeMemory memory) {
+    PagePool(final IntFunction<UnsafeBuffer> memory) {
         this.memory = memory;
     }
 
     /** Returns the ID of an empty page, and moves {@code view} to it. */
     int take(final Page view) {
         if (released.isEmpty() && nextId == slabs.size() * SLAB_PAGES) {
-            slabs.add(memory.allocate(SLAB_PAGES * Page.BYTES));
+            slabs.add(memory.apply(SLAB_PAGES * Page.BYTES));
         }
         final int id = released.isEmpty() ? nextId++ : released.removeAt(released.size() - 1);
         wrap(id, view).clear();

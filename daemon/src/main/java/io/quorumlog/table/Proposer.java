@@ -39,7 +39,8 @@ public final class Proposer {
         this.raft = raft;
         this.log = log;
         this.table = table;
-        staged = new StagedBatch(this, log, table);
+        staged = new StagedBatch(this, raft, log, table);
+        table.beforeLogChange(staged::discard);
     }
 
     /** While it is open, it takes all entries and changes, and no batch is open. */
@@ -198,6 +199,11 @@ public final class Proposer {
     public void amendPatch(final Row row, final DirectBuffer value, final int length) {
         effects.setValue(value, 0, length);
         row.patch(value, 0, length);
+    }
+
+    /** The changes that will end the open batch. */
+    TableEntryBuilder effects() {
+        return effects;
     }
 
     /** Appends the table entry that ends the open batch, if there is one. */

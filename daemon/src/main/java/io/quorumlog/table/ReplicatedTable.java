@@ -24,6 +24,9 @@ public final class ReplicatedTable implements LogListener {
     /** The key of a row that exists while other rows may refer to deleted files. {@code --survivor} writes it. */
     public static final byte REPAIR_ROW = '!';
 
+    /** Of table entries per iteration. */
+    private static final int MAX_APPLIED_BYTES = 384 * 1024;
+
     private enum Stage {
         /** The rows are not those of the log. */
         STALE,
@@ -40,8 +43,10 @@ public final class ReplicatedTable implements LogListener {
     private final EntryCursor cursor = new EntryCursor(1);
 
     private Stage stage = Stage.STALE;
+    private Runnable beforeLogChange = () -> {};
     private long loadStart;
     private long seenLogBytes;
+    private long receivedBytes;
     /** Whether a whole checkpoint has been applied. A log that starts at a snapshot may have to wait for one. */
     private boolean isComplete;
 
@@ -62,20 +67,47 @@ public final class ReplicatedTable implements LogListener {
 
     @Override
     public void onReplicated(final LogRecord entry) {
+        beforeLogChange.run();
+        if (stage == Stage.CURRENT && receivedBytes + effectBytes(entry) > MAX_APPLIED_BYTES) {
+            // A large transaction. Its rest is loaded in slices, so that heartbeats are answered meanwhile.
+            stage = Stage.LOADING;
+            cursor.seek(entry.index());
+            seenLogBytes = log.bytes();
+        }
+        receivedBytes += effectBytes(entry);
         if (stage == Stage.CURRENT) {
             apply(entry);
         }
     }
 
+    private static int effectBytes(final LogRecord entry) {
+        return entry.kind() == RecordKind.TABLE ? entry.length() : 0;
+    }
+
+    /** Whether further entries should wait for the next iteration, because changes take long to apply. */
+    public boolean hasReceivedEnough() {
+        return receivedBytes >= MAX_APPLIED_BYTES / 4;
+    }
+
     @Override
     public void onTruncated(final long index) {
+        beforeLogChange.run();
         if (index <= lastAppliedIndex || stage == Stage.LOADING) {
             stage = Stage.STALE;
         }
     }
 
+    /** Sets what undoes the changes that are not in the log, before another leader's entries apply. */
+    void beforeLogChange(final Runnable action) {
+        beforeLogChange = action;
+    }
+
     /** Loads a slice, if the table is being loaded. */
     public void onIteration() {
+        long applied = 0;
+        // Enough to outpace the leader, unless a large transaction has just arrived.
+        final long most = receivedBytes > MAX_APPLIED_BYTES ? 1 : receivedBytes + TableEntry.MAX_LENGTH / 2;
+        receivedBytes = 0;
         if (stage == Stage.STALE || (stage == Stage.LOADING && cursor.index() <= log.baseIndex())) {
             beginLoad();
         }
@@ -85,12 +117,13 @@ public final class ReplicatedTable implements LogListener {
         // The load must outpace the appends, or it would never reach the end of the log.
         final long budget = limits.loadSliceBytes() + Math.max(0, log.bytes() - seenLogBytes);
         seenLogBytes = log.bytes();
-        for (long read = 0; stage == Stage.LOADING && read < budget; ) {
+        for (long read = 0; stage == Stage.LOADING && read < budget && applied < most; ) {
             if (cursor.index() > log.lastIndex()) {
                 stage = Stage.CURRENT;
             } else {
                 final LogRecord entry = log.reader().next(cursor);
                 read += entry.length() > LogRecord.HEADER_LENGTH ? entry.length() : headerCost(entry);
+                applied += effectBytes(entry);
                 apply(entry);
             }
         }

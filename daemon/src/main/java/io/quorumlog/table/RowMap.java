@@ -2,6 +2,7 @@ package io.quorumlog.table;
 
 import io.quorumlog.codec.record.TableEntry;
 import java.util.Arrays;
+import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
@@ -58,6 +59,10 @@ public final class RowMap {
     private int nextCompacted;
 
     RowMap(final NativeMemory memory) {
+        this(memory::allocate);
+    }
+
+    RowMap(final IntFunction<UnsafeBuffer> memory) {
         pool = new PagePool(memory);
     }
 

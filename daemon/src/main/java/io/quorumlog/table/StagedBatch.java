@@ -2,73 +2,81 @@ package io.quorumlog.table;
 
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A batch that is not in the log yet. While a staged batch is open, the {@link Proposer} changes the table as usual, but keeps the
- * entries and the previous rows here. So several commands can run, each on the results of those before it, and their exact
- * size is known before anything is appended. The owner ends a staged batch within the call that opened it.
+ * A batch that is not in the log yet. While a staged batch is open, the {@link Proposer} changes the table as usual, but keeps
+ * the entries and the previous rows here. So several commands can run, each on the results of those before it, and their
+ * exact size is known before anything is appended.
+ *
+ * <p>It may stay open for several iterations, so that heartbeats continue. Nobody else may use the table or append meanwhile.
  */
 public final class StagedBatch {
-    public static final int MAX_BATCH_BYTES = PeerLimits.MAX_ATOMIC_BATCH_BYTES;
-    public static final int MAX_EFFECT_BYTES = TableEntry.MAX_LENGTH;
-
-    /** Of the rows that {@code CLEAR} effects delete, only this many are kept. */
-    private static final int MAX_CLEARED_ROWS = 1024;
-
-    private static final DirectBuffer NO_ROW = new UnsafeBuffer(new byte[0]);
-
-    private record Entry(byte kind, UnsafeBuffer payload) {}
+    private static final int TABLE_ENTRY_BYTES = LogRecord.HEADER_LENGTH + TableEntry.EFFECTS_OFFSET;
+    /** A table entry of this length has room for any further effect. */
+    private static final int FULL_ENTRY_BYTES =
+            TableEntry.MAX_LENGTH - TableEntry.EFFECT_HEADER_LENGTH - TableEntry.MAX_ROW_BYTES;
 
     private final Proposer proposer;
+    private final Raft raft;
     private final ReplicaLog log;
     private final ReplicatedTable table;
-    private final List<Entry> entries = new ArrayList<>();
+    private final UndoLog undo;
+    /** Payloads. The first byte holds the kind, until {@link Proposer#appendReferenced} overwrites it. */
+    private final List<byte[]> entries = new ArrayList<>();
+
     private final List<UnsafeBuffer> clearedPrefixes = new ArrayList<>();
     private final List<Runnable> deferred = new ArrayList<>();
-    private final Row row = new Row();
-
-    // The states of the changed rows, by key. A state is the key followed by the value, or NO_ROW.
-    private final SortedMap<byte[], DirectBuffer> before = new TreeMap<>(Arrays::compareUnsigned);
-    private final SortedMap<byte[], DirectBuffer> after = new TreeMap<>(Arrays::compareUnsigned);
-
-    private boolean isOpen;
-    private boolean canUndo;
-    private int clearedRows;
+    private final TableEntryBuilder overflow = new TableEntryBuilder();
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer onlyMessage = new UnsafeBuffer(0, 0);
+    private @Nullable Runnable onEnd;
+    private long term;
+    private long lastIndex;
     private int clientEntries;
     private int payloadBytes;
     private int effectBytes;
 
-    StagedBatch(final Proposer proposer, final ReplicaLog log, final ReplicatedTable table) {
+    StagedBatch(final Proposer proposer, final Raft raft, final ReplicaLog log, final ReplicatedTable table) {
         this.proposer = proposer;
+        this.raft = raft;
         this.log = log;
         this.table = table;
+        undo = new UndoLog(table.rows());
     }
 
     /**
-     * Opens a staged batch. The arguments describe the client entries that will start its batch, as for {@link Proposer#reserve}.
+     * Opens a staged batch. The numbers describe the client entries that will start its batch, as for {@link Proposer#reserve}.
      *
      * @param mayChange whether the batch has client entries, or a command that writes
+     * @param whenEnded runs when it is appended or discarded
      * @return false if it may change something, and Raft accepts no proposals now
      */
     public boolean open(
-            final boolean mayChange, final int clientCount, final int clientBytes, final int clientEffectBytes) {
+            final boolean mayChange,
+            final int clientCount,
+            final int clientBytes,
+            final int clientEffectBytes,
+            final Runnable whenEnded) {
+        Invariant.check(!isOpen(), "a batch is already staged");
         proposer.endBatch();
         if (mayChange && !proposer.prepare(true)) {
             return false;
         }
-        isOpen = true;
-        canUndo = true;
-        clearedRows = 0;
+        onEnd = whenEnded;
+        term = raft.term();
+        lastIndex = log.lastIndex();
         clientEntries = clientCount;
         payloadBytes = clientBytes;
         effectBytes = clientEffectBytes;
@@ -76,17 +84,17 @@ public final class StagedBatch {
     }
 
     public boolean isOpen() {
-        return isOpen;
+        return onEnd != null;
     }
 
     /** Whether {@link #discard} can restore the table without loading it again. */
     public boolean canUndo() {
-        return canUndo;
+        return undo.isComplete();
     }
 
     /** Runs a side effect of a change when the open staged batch is appended, or at once if none is open. */
     public void unlessDiscarded(final Runnable action) {
-        if (isOpen) {
+        if (isOpen()) {
             deferred.add(action);
         } else {
             action.run();
@@ -94,166 +102,159 @@ public final class StagedBatch {
     }
 
     public boolean isEmpty() {
-        return clientEntries == 0 && after.isEmpty() && clearedPrefixes.isEmpty();
+        return clientEntries == 0 && effectBytes == 0;
     }
 
-    /** The index that the next entry will have. */
-    public long nextIndex() {
-        return log.lastIndex() + clientEntries + entries.size() + 1;
-    }
-
-    /** The payload of one of its entries. */
+    /** The payload of one of its entries, valid until the next call. */
     public DirectBuffer payload(final long index) {
-        return entries.get((int) (index - nextIndex()) + entries.size()).payload();
+        view.wrap(entries.get((int) (index - lastIndex) - clientEntries - 1));
+        return view;
     }
 
-    /** An upper bound on the payload of its table entry. */
-    public int effectBytes() {
-        return TableEntry.EFFECTS_OFFSET + effectBytes;
+    /** Whether its changes fit one table entry. */
+    public boolean hasOneTableEntry() {
+        return TableEntry.EFFECTS_OFFSET + effectBytes <= TableEntry.MAX_LENGTH;
     }
 
     /** An upper bound on all its records. */
     public int batchBytes() {
-        return (clientEntries + entries.size() + 1) * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes();
+        final int tableEntries =
+                hasOneTableEntry() ? 1 : 2 + effectBytes / (FULL_ENTRY_BYTES - TableEntry.EFFECTS_OFFSET);
+        return (clientEntries + entries.size()) * LogRecord.HEADER_LENGTH
+                + payloadBytes
+                + tableEntries * TABLE_ENTRY_BYTES
+                + effectBytes;
+    }
+
+    /** The larger of {@link #batchBytes}, and the size of the entries and previous rows that it holds. */
+    public long size() {
+        return batchBytes() + Math.max(0, undo.bytes() - effectBytes);
     }
 
     long append(final byte kind, final DirectBuffer payload, final int length) {
-        // A larger message can only be appended as the staged batch's only one, so nothing overwrites it before that.
-        final boolean isAlone = length > MAX_BATCH_BYTES;
-        entries.add(new Entry(kind, isAlone ? new UnsafeBuffer(payload, 0, length) : copy(payload, 0, length)));
+        // On a small node, a larger message can only be appended as the only one, so nothing overwrites it before that.
+        final boolean isAlone =
+                length > PeerLimits.MAX_ATOMIC_BATCH_BYTES && !table.limits().allowsLargeRequests();
+        if (isAlone) {
+            onlyMessage.wrap(payload, 0, length);
+        }
+        final byte[] copy = new byte[isAlone ? 1 : length];
+        payload.getBytes(0, copy);
+        copy[0] = kind;
+        entries.add(copy);
         payloadBytes += length;
-        return nextIndex() - 1;
+        return lastIndex + clientEntries + entries.size();
     }
 
     void put(final DirectBuffer source, final int keyLength, final int valueLength) {
-        change(source, keyLength, copy(source, 0, keyLength + valueLength));
+        effectBytes += undo.beforeWrite(source, 0, keyLength, valueLength);
+        table.rows().apply(TableEntry.PUT, source, 0, keyLength, valueLength);
     }
 
     void delete(final DirectBuffer key, final int keyLength) {
-        change(key, keyLength, NO_ROW);
+        effectBytes += undo.beforeWrite(key, 0, keyLength, 0);
+        table.rows().apply(TableEntry.DELETE, key, 0, keyLength, 0);
     }
 
-    void patch(final Row patched, final DirectBuffer value, final int length) {
-        final UnsafeBuffer state = copy(patched);
-        state.putBytes(patched.keyLength(), value, 0, length);
-        remember(state, patched.keyLength(), state);
-        patched.patch(value, 0, length);
+    void patch(final Row row, final DirectBuffer value, final int length) {
+        effectBytes += undo.beforeWrite(row.buffer(), row.keyOffset(), row.keyLength(), row.valueLength());
+        row.patch(value, 0, length);
     }
 
     void clear(final DirectBuffer source, final int length) {
-        final UnsafeBuffer prefix = copy(source, 0, length);
-        final RowMap rows = table.rows();
-        boolean has = canUndo && (rows.find(prefix, 0, length, row) || rows.findAfter(prefix, 0, length, row));
-        for (; has && canUndo; has = rows.next(row)) {
-            final byte[] key =
-                    copy(row.buffer(), row.keyOffset(), row.keyLength()).byteArray();
-            if (!startsWith(key, prefix)) {
-                break;
-            }
-            before.putIfAbsent(key, copy(row));
-            canUndo = ++clearedRows <= MAX_CLEARED_ROWS;
-        }
-        // The size of the dropped changes still counts, which bounds a staged batch's work.
-        final Iterator<byte[]> changed =
-                after.tailMap(prefix.byteArray()).keySet().iterator();
-        while (changed.hasNext() && startsWith(changed.next(), prefix)) {
-            changed.remove();
-        }
+        final UnsafeBuffer prefix = new UnsafeBuffer(new byte[length]);
+        prefix.putBytes(0, source, 0, length);
+        undo.beforeClear(prefix);
         clearedPrefixes.add(prefix);
         effectBytes += TableEntry.EFFECT_HEADER_LENGTH + length;
-        rows.apply(TableEntry.CLEAR, prefix, 0, length, 0);
-    }
-
-    private static boolean startsWith(final byte[] key, final UnsafeBuffer prefix) {
-        final int length = prefix.capacity();
-        return key.length >= length && Arrays.equals(key, 0, length, prefix.byteArray(), 0, length);
-    }
-
-    private void change(final DirectBuffer source, final int keyLength, final DirectBuffer state) {
-        setRow(remember(source, keyLength, state), state);
-    }
-
-    /** However often a row changes, it costs one effect. Returns the key. */
-    private byte[] remember(final DirectBuffer source, final int keyLength, final DirectBuffer state) {
-        final byte[] key = copy(source, 0, keyLength).byteArray();
-        if (!before.containsKey(key)) {
-            before.put(key, table.rows().find(source, 0, keyLength, row) ? copy(row) : NO_ROW);
-        }
-        final DirectBuffer earlier = after.put(key, state);
-        effectBytes += effectBytes(keyLength, state) - (earlier == null ? 0 : effectBytes(keyLength, earlier));
-        return key;
-    }
-
-    private static int effectBytes(final int keyLength, final DirectBuffer state) {
-        return TableEntry.EFFECT_HEADER_LENGTH + Math.max(keyLength, state.capacity());
-    }
-
-    private void setRow(final byte[] key, final DirectBuffer state) {
-        if (state.capacity() == 0) {
-            table.rows().apply(TableEntry.DELETE, new UnsafeBuffer(key), 0, key.length, 0);
-        } else {
-            table.rows().apply(TableEntry.PUT, state, 0, key.length, state.capacity() - key.length);
-        }
+        table.rows().apply(TableEntry.CLEAR, prefix, 0, length, 0);
     }
 
     /**
-     * Appends the staged batch as one batch, unless it is empty. It must be within the limits.
+     * Appends it as one batch, unless it is empty. It must be within the limits, and Raft must accept proposals.
      *
      * @param appendClientEntries appends them without ending the batch
      */
     public void propose(final Runnable appendClientEntries) {
-        isOpen = false;
+        Invariant.check(!isStale(), "the log has changed under a staged batch");
+        close();
         if (!isEmpty()) {
-            // Raft accepted proposals when the staged batch was changed, and has had no input since.
             proposer.openBatch(batchBytes());
             appendClientEntries.run();
-            for (final Entry entry : entries) {
-                proposer.appendReferenced(
-                        entry.kind(), entry.payload(), entry.payload().capacity());
+            for (final byte[] entry : entries) {
+                view.wrap(entry);
+                final UnsafeBuffer payload = entry.length == 1 ? onlyMessage : view;
+                proposer.appendReferenced(entry[0], payload, payload.capacity());
             }
-            clearedPrefixes.forEach(prefix -> proposer.clear(prefix, prefix.capacity()));
-            after.forEach(this::proposeRow);
+            clearedPrefixes.forEach(prefix -> addEffect(TableEntry.CLEAR, prefix, 0, prefix.capacity(), 0));
+            undo.listChanges((operation, row, valueLength) ->
+                    addEffect(operation, row.buffer(), row.keyOffset(), row.keyLength(), valueLength));
+            appendOverflow();
             proposer.endBatch();
         }
         deferred.forEach(Runnable::run);
         forget();
     }
 
-    private void proposeRow(final byte[] key, final DirectBuffer state) {
-        if (state.capacity() == 0) {
-            proposer.delete(new UnsafeBuffer(key), key.length);
-        } else {
-            proposer.put(state, key.length, state.capacity() - key.length);
+    /** A writer's runs must be in the batch's last entry, so changes that do not fit beside them come before it. */
+    private void addEffect(
+            final byte operation,
+            final DirectBuffer row,
+            final int offset,
+            final int keyLength,
+            final int valueLength) {
+        final TableEntryBuilder entry = hasOneTableEntry() ? proposer.effects() : overflow;
+        entry.add(operation, row, offset, keyLength, valueLength);
+        entry.setValue(row, offset + keyLength, valueLength);
+        if (overflow.length() > FULL_ENTRY_BYTES) {
+            appendOverflow();
         }
     }
 
-    /** Restores the table. If too many rows were cleared, it is loaded again, as after a truncation. */
+    private void appendOverflow() {
+        if (!overflow.isEmpty()) {
+            proposer.appendReferenced(RecordKind.TABLE, overflow.finish(0), overflow.length());
+            overflow.clear();
+        }
+    }
+
+    private boolean isStale() {
+        return raft.role() != RoleKind.LEADER || raft.term() != term || log.lastIndex() != lastIndex;
+    }
+
+    /** Discards an open batch whose entries can no longer get their indexes. */
+    public void discardIfStale() {
+        if (isOpen() && isStale()) {
+            discard();
+        }
+    }
+
+    /** Restores the table, if a batch is open. If too many rows were cleared, it is loaded again, as after a truncation. */
     public void discard() {
-        isOpen = false;
-        if (canUndo) {
-            before.forEach(this::setRow);
+        if (!isOpen()) {
+            return;
+        }
+        close();
+        if (canUndo()) {
+            undo.undo();
         } else {
             table.onTruncated(0);
         }
         forget();
     }
 
+    private void close() {
+        Objects.requireNonNull(onEnd).run();
+        onEnd = null;
+    }
+
     private void forget() {
         entries.clear();
         deferred.clear();
-        before.clear();
-        after.clear();
         clearedPrefixes.clear();
+        undo.reset();
+        view.wrap(0, 0);
         clientEntries = 0;
-    }
-
-    private static UnsafeBuffer copy(final Row found) {
-        return copy(found.buffer(), found.keyOffset(), found.keyLength() + found.valueLength());
-    }
-
-    private static UnsafeBuffer copy(final DirectBuffer source, final int offset, final int length) {
-        final byte[] bytes = new byte[length];
-        source.getBytes(offset, bytes);
-        return new UnsafeBuffer(bytes);
+        effectBytes = 0;
     }
 }

@@ -12,6 +12,7 @@ package io.quorumlog.table;
  * @param tableBytes the size of all rows at which streams may not grow
  * @param fanOut pointers per node of a stream's index, from 2 to 16
  * @param streamSeeks random reads of the log that all stream commands together start per iteration
+ * @param allowsLargeRequests whether the node has the memory for large transactions and replies
  */
 public record TableLimits(
         int checkpointSliceBytes,
@@ -21,7 +22,8 @@ public record TableLimits(
         int namedWriters,
         long tableBytes,
         int fanOut,
-        int streamSeeks) {
+        int streamSeeks,
+        boolean allowsLargeRequests) {
     /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
     private static final long DEFAULT_TABLE_BYTES = 64 << 20;
 
@@ -42,7 +44,8 @@ public record TableLimits(
                 namedWriters,
                 DEFAULT_TABLE_BYTES,
                 16,
-                32);
+                32,
+                false);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -58,6 +61,20 @@ public record TableLimits(
                 namedWriters,
                 newTableBytes,
                 newFanOut,
-                newStreamSeeks);
+                newStreamSeeks,
+                allowsLargeRequests);
+    }
+
+    public TableLimits withLargeRequests(final boolean allowed) {
+        return new TableLimits(
+                checkpointSliceBytes,
+                loadSliceBytes,
+                searchReads,
+                unnamedWriters,
+                namedWriters,
+                tableBytes,
+                fanOut,
+                streamSeeks,
+                allowed);
     }
 }

@@ -6,10 +6,11 @@ package io.quorumlog.table;
  * are the same in every run.
  */
 public final class WorkBudget {
-    /** At about this many, a request or transaction is refused. */
-    public static final int MAX_STEPS = 1_000_000;
 
     private static final int STEPS_PER_ITERATION = 250_000;
+    /** A slice shrinks with the reads per iteration, so that tests reach its end with small requests. */
+    private static final int SLICE_STEPS = 200;
+
     private static final long NOT_STARTED = -1;
 
     private final RowMap rows;
@@ -43,7 +44,11 @@ public final class WorkBudget {
         return steps() - firstStep < STEPS_PER_ITERATION;
     }
 
-    /** A negative count allows more reads in this iteration. */
+    /** The value of {@link #steps} at which a request that starts or continues now should pause. */
+    public long endOfSlice() {
+        return steps() + (long) SLICE_STEPS * readsPerIteration * readsPerIteration;
+    }
+
     public void addReads(final long count) {
         reads += count;
     }

@@ -268,8 +268,8 @@ class GroupCommandsTest {
 
     @Test
     void groupWithTooManyPendingMessagesGetsNoMore() {
-        member.ask(adds("s", 1, Groups.MAX_PENDING + 10));
-        for (int call = 0; call < Groups.MAX_PENDING / 1000; call++) {
+        member.ask(adds("s", 1, Groups.GUARANTEED_PENDING + 10));
+        for (int call = 0; call < Groups.GUARANTEED_PENDING / 1000; call++) {
             member.ask("XREADGROUP GROUP g " + "c".repeat(40) + " STREAMS s >");
         }
         member.assertError("OOM the group has 100000 pending messages", READ);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.command.RequestLimits;
 import org.junit.jupiter.api.Test;
 
 /** APPEND, APPENDIF and LAST: what becomes of an entry, and in which order the client hears of it. */
@@ -191,7 +192,8 @@ class ClientSessionAppendTest {
 
     @Test
     void slotsAreBoundedAndInputWaitsForThem() {
-        final Sessions sessions = new Sessions(log.ports(), new SessionSettings(100, 64, FakeLog.MS));
+        final Sessions sessions =
+                new Sessions(log.ports(), new SessionSettings(100, 64, FakeLog.MS, RequestLimits.SMALL));
         final FakeClient bounded = new FakeClient(sessions);
 
         bounded.send("APPEND a\n".repeat(1_000));

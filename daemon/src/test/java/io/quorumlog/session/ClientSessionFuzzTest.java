@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.command.RequestLimits;
 import io.quorumlog.fuzz.FuzzRun;
 import io.quorumlog.fuzz.Requests;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,8 @@ final class ClientSessionFuzzTest {
         log.leads(log.term() + 1).commit(log.lastIndex());
         log.acceptsAppends = true;
         isCutShort = false;
-        final Sessions sessions = new Sessions(log.ports(), new SessionSettings(MAX_ENTRY_BYTES, 16, 600 * FakeLog.MS));
+        final Sessions sessions = new Sessions(
+                log.ports(), new SessionSettings(MAX_ENTRY_BYTES, 16, 600 * FakeLog.MS, RequestLimits.SMALL));
         final FakeClient client = new FakeClient(sessions);
         client.output.pieces = ReplyOutput.LEAST_ROOM_BYTES << random.nextInt(6);
         client.output.roomBelow = 1 << random.nextInt(17);

@@ -18,6 +18,7 @@ import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
 import io.quorumlog.stream.Streams;
+import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.table.TableLimits;
 import io.quorumlog.writer.Writers;
@@ -520,7 +521,18 @@ public class FakeLog implements Consensus, LogView, Admin {
     public Ports ports() {
         final ReplicaLog empty = new LogFixture(1024).log;
         final ReplicatedTable table = new ReplicatedTable(empty, TableLimits.DEFAULT);
+        final Proposer proposer = new Proposer(null, empty, table);
         return new Ports(
-                this, this, this, null, new Writers(empty, table, null, 1), new Streams(empty, table, null, 1024));
+                this,
+                this,
+                this,
+                proposer,
+                new Writers(empty, table, proposer, 1),
+                new Streams(empty, table, proposer, 1024));
+    }
+
+    @Override
+    public String largeBatchObstacle() {
+        return "larger ones need 512 MiB of memory";
     }
 }

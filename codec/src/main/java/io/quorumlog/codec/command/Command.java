@@ -8,6 +8,7 @@ import static io.quorumlog.codec.command.CommandFlag.BLOCKS_IN_ELECTION;
 import static io.quorumlog.codec.command.CommandFlag.CONTROL;
 import static io.quorumlog.codec.command.CommandFlag.ECHOES_TEXT;
 import static io.quorumlog.codec.command.CommandFlag.ENDS_BATCH;
+import static io.quorumlog.codec.command.CommandFlag.GROWS_GROUP;
 import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
 import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
 import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
@@ -113,7 +114,7 @@ public enum Command {
     XSETID(arguments(2, ANY).changesStreams().help("key id", "sets a stream's last ID")),
     XGROUP(arguments(1, ANY)
             .changesStreams()
-            .flags(SEARCHES)
+            .flags(SEARCHES, GROWS_GROUP)
             .subcommand("CREATE", 3, ANY)
             .subcommand("SETID", 3, ANY)
             .subcommand("DESTROY", 2, 2)
@@ -123,7 +124,7 @@ public enum Command {
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(arguments(6, ANY)
             .changesStreams()
-            .flags(SEARCHES, BLOCKS_IN_ELECTION)
+            .flags(SEARCHES, GROWS_GROUP, BLOCKS_IN_ELECTION)
             .help("GROUP g c STREAMS key id", "gives consumer c new messages (>), or its pending ones after an ID")),
     XACK(arguments(3, ANY)
             .changesStreams()
@@ -134,11 +135,11 @@ public enum Command {
             .help("key group [start end n]", "counts or lists a group's pending messages")),
     XCLAIM(arguments(5, ANY)
             .changesStreams()
-            .flags(SEARCHES)
+            .flags(SEARCHES, GROWS_GROUP)
             .help("key group c idle-ms id ...", "gives idle pending messages to consumer c")),
     XAUTOCLAIM(arguments(5, ANY)
             .changesStreams()
-            .flags(SEARCHES)
+            .flags(SEARCHES, GROWS_GROUP)
             .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
     XINFO(arguments(1, ANY)
             .readsStreams()
@@ -201,7 +202,9 @@ public enum Command {
             .help("[n]", "returns the current and highest possible feature level; n raises it (on the leader)")),
     HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
-    CLIENT(arguments(1, ANY).flags(IDENTIFIES_LIBRARY).help("SETNAME|SETINFO ...", "returns OK, for client libraries")),
+    CLIENT(arguments(1, ANY)
+            .flags(IDENTIFIES_LIBRARY)
+            .help("LIST|UNBLOCK|SETNAME ...", "lists, unblocks or names connections")),
     SELECT(arguments(1, 1).first("index").help("0", "returns OK, for client libraries")),
     AUTH(arguments(1, 2).needs(Permission.NONE).help("[user] password", "authenticates the connection")),
     QUIT(arguments(0, 0)
@@ -223,6 +226,11 @@ public enum Command {
     PEXPIRE(arguments(2, ANY).changesStreams()),
     TTL(arguments(1, 1).readsStreams()),
     PTTL(arguments(1, 1).readsStreams()),
+    EXPIREAT(arguments(2, ANY).changesStreams()),
+    PEXPIREAT(arguments(2, ANY).changesStreams()),
+    KEYS(arguments(1, 1).readsStreams()),
+    TIME(arguments(0, 0)),
+    RESET(arguments(0, 0).needs(Permission.NONE).flags(ALLOWED_IN_MULTI, ALLOWED_WHEN_SUBSCRIBED)),
     PERSIST(arguments(1, 1).changesStreams()),
     FLUSHDB(arguments(0, ANY).level(Level.STREAMS).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
     FLUSHALL(

@@ -14,6 +14,8 @@ public enum CommandFlag {
     SEARCHES,
     /** It waits a while if a disk is full. */
     NEEDS_DISK_SPACE,
+    /** It may add a consumer or pending messages. */
+    GROWS_GROUP,
     /** A Redis library's request blocks through an election, instead of being refused. */
     BLOCKS_IN_ELECTION,
     /** It may start while earlier requests still wait for their replies. */

@@ -19,7 +19,7 @@ public final class StatusCommands {
 
     public static Result info(final Request request, final CommandContext context, final Result result) {
         return result.reply(
-                replies -> replies.bulk(StatusReport.info(context.admin(), request, HelloCommand.redisMode(context))));
+                replies -> replies.bulk(StatusReport.info(context, request, HelloCommand.redisMode(context))));
     }
 
     public static Result leader(final Request request, final CommandContext context, final Result result) {

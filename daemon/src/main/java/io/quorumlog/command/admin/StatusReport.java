@@ -2,11 +2,14 @@ package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.Admin;
+import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.Streams;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** The text of STATUS and INFO: {@code key:value} lines in sections, CR LF between them. */
 final class StatusReport {
@@ -17,6 +20,7 @@ final class StatusReport {
     private static final byte[] MEMBERS = ascii("MEMBERS");
     private static final byte[] SERVER = ascii("SERVER");
     private static final byte[] REPLICATION = ascii("REPLICATION");
+    private static final int EXPIRY_SAMPLE = 4096;
 
     private final Admin node;
     private final NodeStatus status;
@@ -41,12 +45,33 @@ final class StatusReport {
      *
      * @param redisMode as HELLO reports it
      */
-    static String info(final Admin node, final Request request, final String redisMode) {
-        final StatusReport report = ownSections(node, request);
+    static String info(final CommandContext context, final Request request, final String redisMode) {
+        final StatusReport report = ownSections(context.admin(), request);
         if (isWanted(request, SERVER)) {
             report.line().append("# Server");
             report.key("redis_version").append(HelloCommand.REDIS_VERSION);
             report.key("redis_mode").append(redisMode);
+            report.key("arch_bits").append(Long.SIZE);
+        }
+        if (isWanted(request, ascii("CLIENTS"))) {
+            report.line().append("# Clients");
+            report.key("connected_clients").append(report.status.clientConnections());
+            report.key("blocked_clients")
+                    .append(context.node().connections().values().stream()
+                            .filter(CommandContext::isBlocked)
+                            .count());
+        }
+        // Commands wait while the table loads, and are never refused for it. The replication section has this key too.
+        if (isWanted(request, ascii("PERSISTENCE")) && !isWanted(request, REPLICATION)) {
+            report.line().append("# Persistence");
+            report.key("loading").append(0);
+        }
+        if (isWanted(request, ascii("CLUSTER"))) {
+            report.line().append("# Cluster");
+            report.key("cluster_enabled").append(0);
+        }
+        if (isWanted(request, ascii("KEYSPACE"))) {
+            report.keyspace(context.streams());
         }
         if (isWanted(request, REPLICATION)) {
             report.replication();
@@ -83,6 +108,18 @@ final class StatusReport {
             }
         }
         return request.argumentCount() == 1;
+    }
+
+    private void keyspace(final Streams streams) {
+        line().append("# Keyspace");
+        if (streams.isLoaded() && streams.count() > 0) {
+            key("db0")
+                    .append("keys=")
+                    .append(streams.count())
+                    .append(",expires=")
+                    .append(streams.countExpiring(EXPIRY_SAMPLE))
+                    .append(",avg_ttl=0");
+        }
     }
 
     private void node() {
@@ -174,11 +211,25 @@ final class StatusReport {
         line().append("# Replication");
         key("loading").append(0);
         if (status.role().equals(RoleKind.LEADER.toString())) {
-            final long others = status.advertised().stream()
+            final List<NodeStatus.Member> others = status.advertised().stream()
                     .filter(member -> member.connected() && member.id() != status.nodeId())
-                    .count();
+                    .toList();
             key("role").append("master");
-            key("connected_slaves").append(others);
+            key("connected_slaves").append(others.size());
+            for (int i = 0; i < others.size(); i++) {
+                final NodeStatus.Member member = others.get(i);
+                final Endpoint address = Endpoint.of(member.clientAddress());
+                key("slave" + i)
+                        .append("ip=")
+                        .append(address.host())
+                        .append(",port=")
+                        .append(address.port());
+                text.append(",state=online,offset=")
+                        .append(Math.max(0, member.matchIndex()))
+                        .append(",lag=")
+                        .append(Math.max(0, member.lastContactMs()) / 1000);
+            }
+            key("master_repl_offset").append(status.lastIndex());
             return;
         }
         final Endpoint leader = Endpoint.of(status.leaderAddress());

@@ -1,5 +1,6 @@
 package io.quorumlog.command.compat;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Keyword;
@@ -48,14 +49,24 @@ public final class ConnectionCommands {
                         request.argumentBytes(position + 1));
     }
 
-    public static Result client(final Request request, final CommandContext context, final Result result) {
-        if (Keyword.SETNAME.isAt(request, 1) || Keyword.SETINFO.isAt(request, 1)) {
-            return result.ok();
+    public static Result time(final Request request, final CommandContext context, final Result result) {
+        final long nowMs = context.streams().nowMs();
+        return result.reply(replies -> {
+            replies.arrayHeader(2);
+            replies.bulk(Long.toString(nowMs / 1000));
+            replies.bulk(Long.toString(nowMs % 1000 * 1000));
+        });
+    }
+
+    public static Result reset(final Request request, final CommandContext context, final Result result) {
+        context.transaction().end();
+        if (context.isSubscriber()) {
+            Subscriptions.of(context).clear();
         }
-        if (!Keyword.ID.isAt(request, 1)) {
-            return result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
-        }
-        return result.integer(context.connectionId());
+        context.replies().speakResp3(false);
+        context.setName("");
+        context.auth().logOut();
+        return result.reply(replies -> replies.simpleString("RESET".getBytes(StandardCharsets.US_ASCII)));
     }
 
     public static Result select(final Request request, final CommandContext context, final Result result) {
@@ -66,6 +77,9 @@ public final class ConnectionCommands {
 
     /** redis-cli asks for command documentation, and does without it. */
     public static Result command(final Request request, final CommandContext context, final Result result) {
+        if (request.argumentCount() == 2 && Keyword.COUNT.isAt(request, 1)) {
+            return result.integer(Command.values().length);
+        }
         return result.reply(replies -> replies.arrayHeader(0));
     }
 

@@ -71,10 +71,13 @@ public final class HelloCommand {
     /** Checks the options, and logs in if they include AUTH. Returns the error, or null. */
     private static @Nullable String refusal(final Request request, final CommandContext context) {
         int auth = 0;
+        int name = 0;
         for (final ArgumentCursor options = context.node().arguments(request, 2); options.hasNext(); options.skip()) {
             if (options.accept(Keyword.AUTH, 2)) {
                 auth = options.skip();
-            } else if (!options.accept(Keyword.SETNAME, 1)) {
+            } else if (options.accept(Keyword.SETNAME, 1)) {
+                name = options.position();
+            } else {
                 return "ERR unknown option '" + request.echo(options.position())
                         + "' for 'hello': expected AUTH user password or SETNAME name";
             }
@@ -83,6 +86,9 @@ public final class HelloCommand {
         if (refusal == null && context.auth().permission() == Permission.NONE) {
             context.auth().onRefused();
             return NOT_AUTHENTICATED;
+        }
+        if (refusal == null && name > 0) {
+            context.setName(request.echo(name));
         }
         return refusal;
     }

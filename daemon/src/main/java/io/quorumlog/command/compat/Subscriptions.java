@@ -149,6 +149,12 @@ public final class Subscriptions {
         replies.integer(channels.size() + patterns.size());
     }
 
+    void clear() {
+        channels.clear();
+        patterns.clear();
+        context.setSubscriber(false);
+    }
+
     // Messages.
 
     /** Sends a message for each change. Call it only between replies. */

@@ -1,18 +1,22 @@
 package io.quorumlog.command.reply;
 
 import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.command.BlockedReaders;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * XREAD and XREADGROUP, until their reply is decided. It repeats an attempt, and is parked in between, because only a reader
+ * A read or claim that may take several iterations, until its reply is decided.
+ * It repeats an attempt, and is parked in between, because only a reader
  * that {@link BlockedReaders} wakes may append.
  *
  * <p>XREAD runs on any member, and blocks only after a committed state has had no messages. XREADGROUP needs the leader.
@@ -28,16 +32,30 @@ public final class BlockingRead extends FreshReply {
 
     /** One request's attempts. {@link #poll} needs a table that is ready, and returns a reply, {@link #EMPTY} or a retry. */
     public interface Attempts extends Result.Blocking {
-        List<UnsafeBuffer> names();
+        Command command();
 
-        /** Null for XREAD. */
-        byte @Nullable [] group();
+        /** The streams that wake it. */
+        default List<UnsafeBuffer> names() {
+            return List.of();
+        }
+
+        /** Null unless it waits for the messages of a group. */
+        default byte @Nullable [] group() {
+            return null;
+        }
+
+        /** What it has planned so far, while it runs in parts; otherwise null. */
+        default @Nullable ReplyPlan partial() {
+            return null;
+        }
 
         /** An estimate of its heap while it is parked. */
         int bytes();
 
         /** When it stops waiting for a message. */
-        long untilNs(long arrivedNs);
+        default long untilNs(final long arrivedNs) {
+            return arrivedNs;
+        }
 
         /** The state that the last attempt saw is committed, or else replaced. */
         default void onDecided(final boolean isCommitted) {}
@@ -51,7 +69,9 @@ public final class BlockingRead extends FreshReply {
     private final Attempts attempts;
     private final boolean isGroup;
     private final Command command;
-    private final long untilNs;
+    private long untilNs;
+    private long term;
+    private boolean hasChangedParts;
     private BlockedReaders.@Nullable Reader reader;
     private boolean mayPark;
     private boolean isEmpty;
@@ -64,8 +84,8 @@ public final class BlockingRead extends FreshReply {
     private BlockingRead(final Attempts attempts, final CommandContext context) {
         super(context);
         this.attempts = attempts;
-        isGroup = attempts.group() != null;
-        command = isGroup ? Command.XREADGROUP : Command.XREAD;
+        command = attempts.command();
+        isGroup = command.is(CommandFlag.LEADER_ONLY);
         mayPark = isGroup;
         untilNs = attempts.untilNs(context.arrivedNs());
     }
@@ -74,22 +94,30 @@ public final class BlockingRead extends FreshReply {
         if (!hold(attempts.bytes())) {
             return context.fail(isGroup ? NO_MEMORY_FOR_DELIVERY.text() : NO_MEMORY);
         }
-        context.node().traffic().countRead();
-        context.continueWith(this);
+        if (!isGroup || command == Command.XREADGROUP) {
+            context.node().traffic().countRead();
+        }
         attempt();
         super.resume();
-        return Outcome.TAKEN;
+        return context.continueWith(this);
     }
 
     private void attempt() {
         isEmpty = false;
+        if (attempts.partial() != null && (!consensus.isLeader() || consensus.term() != term)) {
+            unpark();
+            isLeaving = true;
+            return;
+        }
+        term = consensus.term();
         if (isGroup && !consensus.isLeader()) {
             park(NEVER);
             return;
         }
         final Result result = context.node().newResult();
         // The user's role may have been lowered meanwhile.
-        final String denial = isGroup ? context.auth().refusal(command, 1) : null;
+        final String denial =
+                isGroup && attempts.partial() == null ? context.auth().refusal(command, 1) : null;
         if (denial != null) {
             result.error(denial);
         } else if (context.streams().isReady()) {
@@ -100,16 +128,36 @@ public final class BlockingRead extends FreshReply {
         ReplyStage.endBatch(command, result, context);
         isEmpty = result.value() == EMPTY;
         final boolean isRetry = result.outcome() != Outcome.TAKEN;
+        pin(attempts.partial());
+        take(attempts.bytes());
+        hasChangedParts |= isRetry && result.changes() > 0;
         if (!isGroup && mayPark && (isEmpty || isRetry) && isTimeUp()) {
             context.replies().nullArray();
             cancel();
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (isEmpty && mayPark && !isTimeUp()) {
+            hasChangedParts = false;
             park(untilNs);
         } else {
             answer(result);
         }
+    }
+
+    private boolean closesOnFailover() {
+        return command == Command.XREADGROUP && context.isLibrary();
+    }
+
+    @Override
+    public boolean unblock(final @Nullable String error) {
+        if (!isParked() || !isEmpty || (isGroup && !consensus.isLeader())) {
+            return false;
+        }
+        untilNs = consensus.nowNs();
+        final Result result = context.node().newResult();
+        answer(error == null ? result.reply(EMPTY) : result.error(error));
+        context.wake();
+        return true;
     }
 
     private boolean isTimeUp() {
@@ -119,7 +167,7 @@ public final class BlockingRead extends FreshReply {
     private void answer(final Result result) {
         if (isGroup) {
             cancel();
-            ReplyStage.sendPlan(result, context.isLibrary(), context);
+            ReplyStage.sendPlan(hasChangedParts ? result.changes(2) : result, closesOnFailover(), context);
         } else {
             unpark();
             electionDeadlineNs = NEVER;
@@ -134,7 +182,7 @@ public final class BlockingRead extends FreshReply {
         if (isCommitted && (!isEmpty || isTimeUp())) {
             startWriting();
         } else {
-            releaseFiles();
+
             attempt();
         }
     }
@@ -168,10 +216,10 @@ public final class BlockingRead extends FreshReply {
     public void resume() {
         super.resume();
         if (isLeaving && isWaiting() && context.pending().isEmpty()) {
-            if (isGroup && context.isLibrary()) {
+            if (closesOnFailover()) {
                 end(State.BROKEN);
             } else {
-                fail(context.node().notLeader());
+                fail(hasChangedParts ? Errors.UNCERTAIN : context.node().notLeader());
             }
         }
     }

@@ -19,9 +19,9 @@ public final class MessageList implements ReplyPlan.Part {
         this.ids = ids;
     }
 
-    /** Adds the array of these messages to a plan. */
+    /** Adds these messages to a plan, without an array around them. */
     public static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids) {
-        plan.replies.arrayHeader(ids.size());
+        ids.truncate(ids.size());
         return ids.size() == 0
                 ? plan
                 : plan.add(

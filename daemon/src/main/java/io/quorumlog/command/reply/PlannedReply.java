@@ -43,12 +43,23 @@ public class PlannedReply implements ActiveCommand {
     public final void setPlan(final ReplyPlan newPlan) {
         plan = newPlan;
         newPlan.compact();
-        pinnedIndex = newPlan.readsLog() ? context.streams().neededFrom() : NEVER;
+        pin(newPlan.readsLog() ? newPlan : null);
     }
 
-    /** The plan will not be written. */
-    public final void releaseFiles() {
-        pinnedIndex = NEVER;
+    final void pin(final @Nullable ReplyPlan needed) {
+        pinnedIndex = needed == null ? NEVER : needed.neededFrom();
+    }
+
+    /** Like {@link #hold}, for memory that was found to be free before a change. */
+    final void take(final int bytes) {
+        context.node().readMemory().take(heldBytes, bytes);
+        heldBytes = bytes;
+    }
+
+    /** Makes it the reply of the request that was queued last. Later requests need not wait for it. */
+    public final void enqueue(final int bytes) {
+        take(bytes);
+        context.pending().attach(this, bytes);
     }
 
     /** Whether a snapshot has replaced the log, and with it the plan's messages. */

@@ -53,6 +53,9 @@ public final class ReplyStage {
         if (turn != Outcome.TAKEN) {
             return turn;
         }
+        if (route == Route.LOCAL && value instanceof ReplyPlan plan) {
+            return sendAtOnce(plan, context);
+        }
         if (route == Route.LOCAL || result.await() == Await.NOTHING) {
             result.writeTo(context.replies());
             context.onRefused(value instanceof CommandError ? result.first() : 0, result.second());
@@ -65,6 +68,17 @@ public final class ReplyStage {
                     .add(new ShortReply(reply, result.first(), result.second()), await(result, context), 0, 0, 0);
         }
         return Outcome.TAKEN;
+    }
+
+    private static Outcome sendAtOnce(final ReplyPlan plan, final CommandContext context) {
+        final PlannedReply reply = new PlannedReply(context);
+        if (!reply.hold(plan.bytes())) {
+            return context.fail(BlockingRead.NO_MEMORY_FOR_DELIVERY.text());
+        }
+        reply.setPlan(plan);
+        reply.startWriting();
+        reply.resume();
+        return context.continueWith(reply);
     }
 
     /** Gives the changes an entry. That also keeps them out of a writer's run, which amends the batch's last effect. */
@@ -87,9 +101,10 @@ public final class ReplyStage {
         final PlannedReply reply = new PlannedReply(context);
         final ReplyPlan plan = result.toPlan(context);
         reply.setPlan(plan);
-        reply.hold(plan.bytes());
+
         context.pending().add(new LongReply(reply, closesOnFailover), await(result, context), 0, 0, 0);
-        return context.continueWith(reply);
+        reply.enqueue(plan.bytes());
+        return Outcome.TAKEN;
     }
 
     private record ShortReply(Result.Reply reply, long writer, long seq) implements Completion {

@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
@@ -7,6 +8,7 @@ import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
@@ -18,11 +20,13 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XCLAIM and XAUTOCLAIM. */
-public final class ClaimCommand implements Handler {
+/** XCLAIM, which runs in parts if it has many IDs, and XAUTOCLAIM, which returns a cursor instead. */
+public final class ClaimCommand implements Handler, BlockingRead.Attempts {
     private static final int CONSUMER = 3;
     private static final int MIN_IDLE = 4;
 
@@ -39,15 +43,26 @@ public final class ClaimCommand implements Handler {
     private final Streams streams;
     private final Claim claim;
 
-    /** Where XAUTOCLAIM starts, and then the ID after its candidates. */
+    // Where XAUTOCLAIM starts, and the ID after its candidates.
+    private final StreamId start = new StreamId();
     private final StreamId cursor = new StreamId();
 
     private int most = Lookups.MAX_MESSAGES;
     private @Nullable String error;
+    private final CommandContext context;
+    private final Prefetcher prefetcher = new Prefetcher();
+    private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer consumer = new UnsafeBuffer(0, 0);
+    /** The claimed messages; null until the first part has run. */
+    private @Nullable ReplyPlan messages;
 
-    public ClaimCommand(final boolean isAuto, final Streams streams) {
+    private int claimed;
+
+    public ClaimCommand(final boolean isAuto, final CommandContext context) {
         this.isAuto = isAuto;
-        this.streams = streams;
+        this.context = context;
+        streams = context.streams();
         claim = new Claim(streams);
     }
 
@@ -97,7 +112,7 @@ public final class ClaimCommand implements Handler {
     }
 
     private void parseAuto(final ArgumentCursor arguments) {
-        cursor.set(arguments.bound(true));
+        start.set(arguments.bound(true));
         most = DEFAULT_COUNT;
         while (arguments.hasNext()) {
             if (arguments.accept(Keyword.COUNT, 1)) {
@@ -112,21 +127,40 @@ public final class ClaimCommand implements Handler {
     }
 
     @Override
-    public boolean prefetch(final Request request, final CommandContext context) {
-        error = Lookups.selectWithGroup(request, 1, streams) ? error : Lookups.noStreamOrGroup(request);
-        if (error != null) {
-            return true;
+    public Result apply(final Request request, final CommandContext unused, final Result result) {
+        final String refusal = Lookups.selectWithGroup(request, 1, streams) ? error : Lookups.noStreamOrGroup(request);
+        if (refusal != null) {
+            return result.error(refusal);
         }
-        if (isAuto) {
-            findCandidates();
+        final CommandError limit = Lookups.memoryError(bytes(), context);
+        if (limit != null) {
+            return result.error(limit);
         }
-        streams.work().addSteps(claim.candidates.size());
-        return context.request().prefetcher().load(claim.candidates, false, streams.tree(), streams.work());
+        key.wrap(request.argumentBytes(1));
+        group.wrap(request.argumentBytes(2));
+        consumer.wrap(request.argumentBytes(CONSUMER));
+        return result.blocking(this);
+    }
+
+    @Override
+    public Command command() {
+        return isAuto ? Command.XAUTOCLAIM : Command.XCLAIM;
+    }
+
+    @Override
+    public int bytes() {
+        return 8 * ReplyPlan.PART_BYTES + (ID_BYTES + IdList.BYTES_PER_ID) * (isAuto ? most : claim.candidates.size());
+    }
+
+    @Override
+    public @Nullable ReplyPlan partial() {
+        return messages;
     }
 
     private void findCandidates() {
+        claim.candidates.clear();
         final PendingCursor pending = streams.groups().pending();
-        boolean has = pending.seek(cursor, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
+        boolean has = pending.seek(start, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         for (int idle = 0; has && idle < most && claim.candidates.size() < EXAMINED_PER_COUNT * most; ) {
             claim.candidates.add(pending.id());
             idle += claim.isIdle(pending.deliveredMs()) ? 1 : 0;
@@ -136,49 +170,59 @@ public final class ClaimCommand implements Handler {
     }
 
     @Override
-    public Result apply(final Request request, final CommandContext context, final Result result) {
-        final CommandError refusal = error != null ? CommandError.of(error) : limitError(request, context);
-        if (refusal != null) {
-            return result.error(refusal);
+    public Result poll(final Result result) {
+        if (!streams.select(key, 0, key.capacity()) || !streams.groups().select(group, 0, group.capacity())) {
+            return result.error(Lookups.noStreamOrGroup(key.byteArray(), group.byteArray()));
         }
-        return claim.run(most, isAuto)
-                ? result.plan(reply(new ReplyPlan(context))).changes(claim.hasChanged() ? 1 : 0)
+        if (messages == null) {
+            claim.examined = 0;
+        }
+        if (isAuto) {
+            findCandidates();
+        }
+        final int end = isAuto ? claim.candidates.size() : Math.min(claim.candidates.size(), claim.examined + most);
+        streams.work().addSteps((long) end - claim.examined);
+        if (!prefetcher.load(claim.candidates, end, false, streams.tree(), streams.work())) {
+            return result.outcome(Outcome.YIELD);
+        }
+        final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
+        CommandError limit = end > 0 ? Lookups.tableError(streams, isNew) : null;
+        limit = limit == null && claim.isForced ? Lookups.pendingError(streams) : limit;
+        if (limit != null) {
+            return result.error(limit);
+        }
+        return claim.run(end, most, isAuto)
+                ? endPart(result.changes(claim.hasChanged() ? 1 : 0))
                 : result.changed(false);
     }
 
-    /** Also selects the consumer. */
-    private @Nullable CommandError limitError(final Request request, final CommandContext context) {
-        final int count = Math.min(most, claim.candidates.size());
-        final boolean isNew = !Lookups.selectConsumer(request, CONSUMER, streams);
-        CommandError limit = count > 0 ? Lookups.tableError(streams, isNew) : null;
-        if (limit == null && claim.isForced) {
-            limit = Lookups.pendingError(streams, count);
+    private Result endPart(final Result result) {
+        messages = messages == null ? new ReplyPlan(context) : messages;
+        claimed += claim.claimed.size();
+        if (claim.isJustId) {
+            writeIds(claim.claimed, messages.replies);
+        } else {
+            MessageList.addTo(messages, streams.snapshot(), claim.claimed);
         }
-        final int planBytes = 8 * ReplyPlan.PART_BYTES + streams.tree().snapshot().length + ID_BYTES * count;
-        return limit != null || context.node().readMemory().fits(planBytes)
-                ? limit
-                : BlockingRead.NO_MEMORY_FOR_DELIVERY;
-    }
-
-    private ReplyPlan reply(final ReplyPlan plan) {
+        final boolean hasMore = claim.examined < claim.candidates.size();
+        if (hasMore && !isAuto) {
+            return result.outcome(Outcome.YIELD);
+        }
+        final ReplyPlan plan = new ReplyPlan(context);
         if (isAuto) {
             plan.replies.arrayHeader(3);
-            plan.replies.id(claim.examined < claim.candidates.size() ? claim.candidates.get(claim.examined) : cursor);
+            plan.replies.id(hasMore ? claim.candidates.get(claim.examined) : cursor);
         }
-        claim.claimed.truncate(claim.claimed.size());
-        if (claim.isJustId) {
-            writeIds(claim.claimed, plan.replies);
-        } else {
-            MessageList.addTo(plan, streams.tree().snapshot(), claim.claimed);
-        }
+        plan.replies.arrayHeader(claimed);
+        plan.addAll(messages);
         if (isAuto) {
+            plan.replies.arrayHeader(claim.dropped.size());
             writeIds(claim.dropped, plan.replies);
         }
-        return plan;
+        return result.plan(plan);
     }
 
     private static void writeIds(final IdList ids, final Replies replies) {
-        replies.arrayHeader(ids.size());
         for (int i = 0; i < ids.size(); i++) {
             replies.id(ids.get(i));
         }

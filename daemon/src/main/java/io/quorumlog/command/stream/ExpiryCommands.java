@@ -8,9 +8,8 @@ import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Result;
 import io.quorumlog.stream.Streams;
-import java.util.concurrent.TimeUnit;
 
-/** EXPIRE, PEXPIRE, PERSIST, TTL and PTTL. */
+/** EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST, TTL and PTTL. */
 public final class ExpiryCommands implements Handler {
     // The conditions of EXPIRE, as bits.
     private static final int NX = 1;
@@ -21,9 +20,9 @@ public final class ExpiryCommands implements Handler {
     private final Streams streams;
     private long nowMs;
     private int conditions;
-    private long delayMs;
+    private long timeMs;
 
-    /** Handles EXPIRE or PEXPIRE. */
+    /** Handles the commands that set an expiry. */
     public ExpiryCommands(final Streams streams) {
         this.streams = streams;
     }
@@ -47,21 +46,25 @@ public final class ExpiryCommands implements Handler {
                 "ERR NX and XX, GT or LT options at the same time are not compatible");
         arguments.require(
                 (conditions & (GT | LT)) != (GT | LT), "ERR GT and LT options at the same time are not compatible");
-        final TimeUnit unit = request.command() == Command.EXPIRE ? TimeUnit.SECONDS : TimeUnit.MILLISECONDS;
-        delayMs = unit.toMillis(arguments.at(2).integer()); // It saturates.
-        if (delayMs == Long.MIN_VALUE || delayMs > Long.MAX_VALUE - nowMs) {
+        final Command command = request.command();
+        final boolean isAbsolute = command == Command.EXPIREAT || command == Command.PEXPIREAT;
+        final long unitMs = command == Command.EXPIRE || command == Command.EXPIREAT ? 1000 : 1;
+        final long baseMs = isAbsolute ? 0 : nowMs;
+        final long value = arguments.at(2).integer();
+        timeMs = baseMs + value * unitMs;
+        if (value < Long.MIN_VALUE / unitMs || value > (Long.MAX_VALUE - baseMs) / unitMs) {
             arguments.fail("ERR invalid expire time in '" + request.command().lowerCaseName() + "' command");
         }
     }
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
-        final long timeMs = nowMs + delayMs;
+
         if (!Lookups.select(request, 1, streams)
                 || !holds(conditions, streams.row().expiresAtMs(), timeMs)) {
             return result.integer(0);
         }
-        return result.integer(1).changed(streams.operations().expireAt(delayMs > 0 ? timeMs : Long.MIN_VALUE));
+        return result.integer(1).changed(streams.operations().expireAt(timeMs > nowMs ? timeMs : Long.MIN_VALUE));
     }
 
     /** No expiry counts as an infinite time. */

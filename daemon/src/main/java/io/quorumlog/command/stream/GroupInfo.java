@@ -4,13 +4,15 @@ import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.group.ConsumerList;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +23,14 @@ final class GroupInfo {
     /** The heap of a lag in a plan. */
     private static final int LAG_BYTES = 40;
 
+    private static final int CONSUMERS_PER_PART = 256;
+
     private record Delivery(StreamId id, long timeMs, long count) {}
 
     private final Streams streams;
     private final Groups groups;
     private final GroupRow group;
-    private final ConsumerRow consumer;
+
     private final ReplyPlan out;
     private final Replies replies;
 
@@ -36,7 +40,7 @@ final class GroupInfo {
         this.streams = streams;
         groups = streams.groups();
         group = groups.row();
-        consumer = groups.consumer();
+
         this.out = out;
         replies = out.replies;
     }
@@ -44,7 +48,7 @@ final class GroupInfo {
     ReplyPlan groups() {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
-            begin(6, group.name());
+            begin(6, group.name(), replies);
             replies.field("consumers", group.consumers());
             replies.field("pending", group.pending());
             position();
@@ -54,20 +58,47 @@ final class GroupInfo {
 
     /** Of the selected group. */
     ReplyPlan consumers() {
+        if (!out.expect(group.consumers())) {
+            return out;
+        }
         replies.arrayHeader((int) group.consumers());
-        for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
-            begin(3, consumer.name());
-            replies.field("pending", consumer.pending());
-            replies.field("idle", groups.idleMs(consumer.seenMs()));
+        final ConsumerList list = groups.consumers(0);
+        final ByteBuffer scratch = ByteBuffer.allocate(
+                Math.min(list.size(), CONSUMERS_PER_PART) * (Groups.MAX_NAME_LENGTH + 3 * Long.BYTES));
+        for (int left = list.size(); left > 0 && !out.isOverfull(); left -= CONSUMERS_PER_PART) {
+            addConsumers(list, Math.min(left, CONSUMERS_PER_PART), scratch);
         }
         return out;
+    }
+
+    /** Only copies them now, which takes a fraction of the time and memory that their text does. */
+    private void addConsumers(final ConsumerList list, final int count, final ByteBuffer scratch) {
+        scratch.clear();
+        for (int i = 0; i < count && list.next(); i++) {
+            final byte[] name = list.name();
+            scratch.putShort((short) name.length)
+                    .put(name)
+                    .putLong(list.pending())
+                    .putLong(groups.idleMs(list.seenMs()));
+        }
+        final ByteBuffer rows = ByteBuffer.wrap(Arrays.copyOf(scratch.array(), scratch.position()));
+        out.add(context -> writeConsumer(rows, context.replies()), ReplyPlan.PART_BYTES + rows.capacity());
+    }
+
+    private static boolean writeConsumer(final ByteBuffer rows, final Replies replies) {
+        final byte[] name = new byte[rows.getShort()];
+        rows.get(name);
+        begin(3, name, replies);
+        replies.field("pending", rows.getLong());
+        replies.field("idle", rows.getLong());
+        return !rows.hasRemaining();
     }
 
     /** @param most pending messages per group and per consumer */
     ReplyPlan full(final long most) {
         replies.arrayHeader(groups.count());
         for (boolean has = groups.first(); has && out.mayContinue(); has = groups.next()) {
-            begin(7, group.name());
+            begin(7, group.name(), replies);
             position();
             pendingOfGroup(most);
             fullConsumers(most);
@@ -75,7 +106,7 @@ final class GroupInfo {
         return out;
     }
 
-    private void begin(final int fields, final byte[] name) {
+    private static void begin(final int fields, final byte[] name, final Replies replies) {
         replies.mapHeader(fields);
         replies.bulk("name");
         replies.bulk(name);
@@ -93,7 +124,7 @@ final class GroupInfo {
         replies.bulk("lag");
         if (streams.tree().hasAfter(group.lastId())) {
             final boolean isFirst = snapshot == null;
-            snapshot = snapshot == null ? streams.tree().snapshot() : snapshot;
+            snapshot = snapshot == null ? streams.snapshot() : snapshot;
             out.add(
                     lag(snapshot, group.lastId().ms(), group.lastId().sequence()),
                     LAG_BYTES + (isFirst ? snapshot.length : 0));
@@ -133,11 +164,14 @@ final class GroupInfo {
     }
 
     private void fullConsumers(final long most) {
-        final Map<Long, List<Delivery>> deliveries = out.mayContinue() ? oldestByConsumer(most) : Map.of();
+        if (!out.expect(group.consumers())) {
+            return;
+        }
+        final Map<Long, List<Delivery>> deliveries = oldestByConsumer(most);
         replies.bulk("consumers");
         replies.arrayHeader((int) group.consumers());
-        for (boolean has = consumer.first(); has && out.mayContinue(); has = consumer.next()) {
-            begin(4, consumer.name());
+        for (ConsumerList consumer = groups.consumers(0); consumer.next() && !out.isOverfull(); ) {
+            begin(4, consumer.name(), replies);
             replies.field("seen-time", consumer.seenMs());
             beginPending(consumer.pending(), most);
             for (final Delivery delivery : deliveries.getOrDefault(consumer.number(), List.of())) {
@@ -156,10 +190,10 @@ final class GroupInfo {
         boolean has = pending.seek(MessageRange.LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME);
         while (has) {
             final List<Delivery> list = deliveries.computeIfAbsent(pending.consumer(), unused -> new ArrayList<>());
-            if (list.size() < most) {
+            if (list.size() < most && out.mayContinue()) {
                 list.add(new Delivery(pending.id().copy(), pending.deliveredMs(), pending.deliveries()));
             }
-            has = list.size() < most ? pending.next() : pending.nextRun();
+            has = out.expect(0) && (list.size() < most ? pending.next() : pending.nextRun());
         }
         return deliveries;
     }

@@ -76,7 +76,7 @@ public final class InfoCommand implements Handler {
     private static ReplyPlan summary(final Streams streams, final ReplyPlan plan) {
         common(streams, 3, plan.replies);
         plan.replies.field("groups", streams.groups().count());
-        final byte[] snapshot = streams.tree().snapshot();
+        final byte[] snapshot = streams.snapshot();
         for (final boolean isLast : new boolean[] {false, true}) {
             plan.replies.bulk(isLast ? "last-entry" : "first-entry");
             if (streams.row().length() == 0) {
@@ -91,8 +91,7 @@ public final class InfoCommand implements Handler {
     private static ReplyPlan full(final long count, final Streams streams, final ReplyPlan plan) {
         common(streams, 2, plan.replies);
         plan.replies.bulk("entries");
-        new MessageRange(streams.tree().snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false)
-                .addTo(plan);
+        new MessageRange(streams.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, count, false).addTo(plan);
         plan.replies.bulk("groups");
         return new GroupInfo(streams, plan).full(count);
     }

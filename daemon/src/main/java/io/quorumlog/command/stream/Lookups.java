@@ -3,14 +3,17 @@ package io.quorumlog.command.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
+import io.quorumlog.command.RequestLimits;
+import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import org.jspecify.annotations.Nullable;
 
 /** The lookups, limits and errors that stream commands share. Frameworks compare the texts with Redis'. */
 final class Lookups {
-    /** Of one call. It bounds the call's effects, and its time on the event loop. */
+    /** Of one part of a request. It bounds the part's effects, and its time on the event loop. */
     static final int MAX_MESSAGES = 1000;
 
     private Lookups() {}
@@ -66,12 +69,22 @@ final class Lookups {
                                 + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
     }
 
-    /** The error if the selected group can't have this many more pending messages; otherwise null. */
-    static @Nullable CommandError pendingError(final Streams streams, final int more) {
-        final long pending = streams.groups().row().pending();
-        return pending + more <= Groups.MAX_PENDING
+    /** The error if the selected group can't have more pending messages; otherwise null. */
+    static @Nullable CommandError pendingError(final Streams streams) {
+        return streams.hasRoomForPending()
                 ? tableError(streams, false)
-                : CommandError.limit("OOM the group has " + pending + " pending messages, and the limit is "
-                        + Groups.MAX_PENDING + "; acknowledge some with XACK");
+                : CommandError.limit(
+                        "OOM the group has " + streams.groups().row().pending() + " pending messages, and table-bytes="
+                                + streams.maxTableBytes() + " is nearly full; acknowledge some with XACK");
+    }
+
+    /** The error if there is no memory for a reply of this size; otherwise null. */
+    static @Nullable CommandError memoryError(final long bytes, final CommandContext context) {
+        final int most = context.node().limits().readBytes();
+        if (bytes > most) {
+            return CommandError.limit("OOM apart from messages, a reply may take " + most / RequestLimits.MIB
+                    + " MiB; ask for fewer messages or streams");
+        }
+        return context.node().readMemory().fits(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
     }
 }

@@ -10,7 +10,7 @@ import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.stream.Streams;
-import io.quorumlog.stream.group.ConsumerRow;
+import io.quorumlog.stream.group.ConsumerList;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
@@ -65,19 +65,14 @@ public final class PendingCommand implements Handler {
         }
         head.replies.id(groups.pending().id());
         head.replies.id(groups.pending().highest());
-        final ReplyPlan list = new ReplyPlan(context);
-        final ConsumerRow row = groups.consumer();
-        int listed = 0;
-        for (boolean has = row.first(); has && list.mayContinue(); has = row.next()) {
-            if (row.pending() > 0) {
-                listed++;
-                list.replies.arrayHeader(2);
-                list.replies.bulk(row.name());
-                list.replies.bulk(Long.toString(row.pending()));
-            }
+        final ConsumerList consumer = groups.consumers(1);
+        head.replies.arrayHeader(consumer.size());
+        for (head.expect(consumer.size()); head.expect(0) && consumer.next(); ) {
+            head.replies.arrayHeader(2);
+            head.replies.bulk(consumer.name());
+            head.replies.bulk(Long.toString(consumer.pending()));
         }
-        head.replies.arrayHeader(listed);
-        return head.addAll(list);
+        return head;
     }
 
     private ReplyPlan list(final Request request, final CommandContext context) {

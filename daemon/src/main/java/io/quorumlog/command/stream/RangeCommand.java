@@ -42,7 +42,7 @@ public final class RangeCommand implements Handler {
         if (count <= 0) {
             return result.reply(Replies::nullArray);
         }
-        final MessageRange range = new MessageRange(streams.tree().snapshot(), from, to, count, isReversed);
+        final MessageRange range = new MessageRange(streams.snapshot(), from, to, count, isReversed);
         return result.plan(range.addTo(new ReplyPlan(context)));
     }
 }

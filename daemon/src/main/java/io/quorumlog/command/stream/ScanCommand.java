@@ -13,6 +13,7 @@ import io.quorumlog.command.compat.GlobPattern;
 import io.quorumlog.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** SCAN. */
 public final class ScanCommand implements Handler {
@@ -42,6 +43,11 @@ public final class ScanCommand implements Handler {
                 arguments.fail(Errors.SYNTAX);
             }
         }
+        checkPattern(arguments, pattern);
+    }
+
+    static void checkPattern(final ArgumentCursor arguments, final int pattern) {
+        final Request request = arguments.request();
         if (pattern != 0 && request.argumentLength(pattern) > MAX_PATTERN_LENGTH) {
             arguments.fail("ERR the pattern has " + request.argumentLength(pattern) + " bytes; the limit is "
                     + MAX_PATTERN_LENGTH);
@@ -50,21 +56,32 @@ public final class ScanCommand implements Handler {
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
-        final Streams streams = context.streams();
+
         final List<byte[]> names = new ArrayList<>();
-        final long next =
-                wantsStreams ? streams.scan(cursor, Math.min(count, MAX_PAGE_NAMES), MAX_PAGE_BYTES, names) : 0;
-        if (pattern != 0) {
-            final byte[] glob = request.argumentBytes(pattern);
-            final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
-            streams.work().addSteps(nameBytes * glob.length / COMPARISONS_PER_STEP);
-            names.removeIf(name -> !GlobPattern.matches(glob, name));
-        }
+        final long next = wantsStreams
+                ? page(cursor, count, pattern == 0 ? null : request.argumentBytes(pattern), names, context.streams())
+                : 0;
         final ReplyPlan plan = new ReplyPlan(context);
         plan.replies.arrayHeader(2);
         plan.replies.bulk(Long.toString(next));
         plan.replies.arrayHeader(names.size());
         names.forEach(plan.replies::bulk);
         return result.plan(plan);
+    }
+
+    /** Lists the matching names of one page, and returns the next cursor. */
+    static long page(
+            final long cursor,
+            final long count,
+            final byte @Nullable [] glob,
+            final List<byte[]> names,
+            final Streams streams) {
+        final long next = streams.scan(cursor, Math.min(count, MAX_PAGE_NAMES), MAX_PAGE_BYTES, names);
+        if (glob != null) {
+            final long nameBytes = names.stream().mapToLong(name -> name.length).sum();
+            streams.work().addSteps(nameBytes * glob.length / COMPARISONS_PER_STEP);
+            names.removeIf(name -> !GlobPattern.matches(glob, name));
+        }
+        return next;
     }
 }

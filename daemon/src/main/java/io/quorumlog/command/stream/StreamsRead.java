@@ -21,7 +21,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** What XREAD and XREADGROUP share: their options, and the shape of their reply. An instance is one request. */
 abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     /** A reply is planned in one step, with a snapshot of each stream. */
-    private static final int MAX_STREAMS = 1024;
+    private static final int MAX_STREAMS = 16 * 1024;
+
+    /** The heap of a named stream while the request is parked, without its name. */
+    static final int SOURCE_BYTES = 160;
 
     private static final int STREAM_BYTES = 144;
     private static final long NOT_BLOCKING = -1;
@@ -100,6 +103,11 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
         return result.blocking(this);
+    }
+
+    @Override
+    public Command command() {
+        return groupAt > 0 ? Command.XREADGROUP : Command.XREAD;
     }
 
     @Override

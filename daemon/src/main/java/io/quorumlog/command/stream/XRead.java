@@ -49,12 +49,7 @@ public final class XRead extends StreamsRead {
         }
         final Start start = id.accept('$') ? Start.AFTER_LAST : id.accept('+') ? Start.AT_LAST : Start.AFTER_ID;
         sources.add(new Source(name, start, start == Start.AFTER_ID ? id.id().copy() : new StreamId()));
-        bytes += ReplyPlan.PART_BYTES + name.capacity();
-    }
-
-    @Override
-    public byte @Nullable [] group() {
-        return null;
+        bytes += SOURCE_BYTES + name.capacity();
     }
 
     @Override
@@ -92,11 +87,12 @@ public final class XRead extends StreamsRead {
             return null;
         }
         if (source.start() == Start.AT_LAST) {
-            return new MessageRange(tree.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, 1, true);
+            return new MessageRange(streams.snapshot(), MessageRange.LOWEST, MessageRange.HIGHEST, 1, true);
         }
         final StreamId from = source.after().copy();
         from.increment();
-        return new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, count > 0 ? count : Long.MAX_VALUE, false);
+        return new MessageRange(
+                streams.snapshot(), from, MessageRange.HIGHEST, count > 0 ? count : Long.MAX_VALUE, false);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
-import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.command.reply.MessageList;
 import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.stream.StreamOperations;
@@ -17,14 +16,12 @@ import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamTree;
-import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** XREADGROUP. It is pipelined, so an XACK before it shares its commit. */
+/** XREADGROUP. It is pipelined, so an XACK before it shares its commit. A long one runs in parts. */
 public final class XReadGroup extends StreamsRead {
     /** A consumer that gets no messages is recorded as seen only this often, so that polls do not fill the log. */
     private static final long SEEN_INTERVAL_MS = 10_000;
@@ -34,7 +31,7 @@ public final class XReadGroup extends StreamsRead {
                     + " the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would"
                     + " just return an empty result set.";
 
-    private static final String TOO_SLOW = "ERR the request would search too many pending messages; name fewer streams";
+    private static final int STEPS_PER_PART = 100;
 
     /**
      * @param after null for new messages; otherwise the consumer's pending messages after this ID are wanted
@@ -43,19 +40,29 @@ public final class XReadGroup extends StreamsRead {
     private record Source(
             UnsafeBuffer name,
             @Nullable StreamId after,
-            @Nullable String error,
-            Prefetcher prefetcher) {}
+            @Nullable String error) {}
 
     private final Groups groups;
     private final List<Source> sources = new ArrayList<>();
     private final UnsafeBuffer group = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer consumer = new UnsafeBuffer(0, 0);
 
-    /** Messages per stream: an equal share of the most that a call returns, but at least one. */
+    /** New messages per stream: an equal share of the most that a call returns, but at least one. */
     private int share;
 
     private int changes;
-    private boolean hasDelivered;
+    private int sourceBytes;
+    private long planBytes;
+    /** The reply for the sources before {@link #position}; null between attempts. */
+    private @Nullable ReplyPlan parts;
+
+    private int position;
+    // The pending messages of the source at that position, as far as they are listed.
+    private @Nullable ReplyPlan history;
+    private final StreamId lastListed = new StreamId();
+    private final Prefetcher prefetcher = new Prefetcher();
+    private int listed;
+    private long wanted;
 
     public XReadGroup(final CommandContext context) {
         super(context);
@@ -71,7 +78,8 @@ public final class XReadGroup extends StreamsRead {
         final StreamId after = id.accept('>') ? null : new StreamId();
         final String error =
                 after == null || id.acceptId(after) ? null : id.accept('$') ? MEANINGLESS_ID : Errors.INVALID_ID;
-        sources.add(new Source(name, after, error, new Prefetcher()));
+        sources.add(new Source(name, after, error));
+        sourceBytes += SOURCE_BYTES + name.capacity();
     }
 
     @Override
@@ -81,81 +89,88 @@ public final class XReadGroup extends StreamsRead {
 
     @Override
     public int bytes() {
-        int bytes = consumer.capacity();
-        for (final Source source : sources) {
-            bytes += 4 * ReplyPlan.PART_BYTES + 2 * source.name().capacity() + group.capacity();
-        }
-        return bytes;
+        return group.capacity() + consumer.capacity() + sourceBytes + (parts == null ? 0 : (int) planBytes);
     }
 
-    /** Whatever can fail or must wait comes before the first change. */
+    @Override
+    public @Nullable ReplyPlan partial() {
+        return parts;
+    }
+
+    /** Whatever can fail comes before the first change. */
     @Override
     public Result poll(final Result result) {
-        final CommandError error = check();
-        if (error != null) {
-            return result.error(error);
+        final boolean continues = parts != null;
+        if (parts == null) {
+            final CommandError error = check();
+            if (error != null) {
+                return result.error(error);
+            }
+            parts = new ReplyPlan(context);
+            position = 0;
+            answeredStreams = 0;
         }
-        // The delivery repeats these searches, so they get only half of the steps.
-
-        final long lastStep = streams.work().steps() + WorkBudget.MAX_STEPS / 2;
-        for (final Source source : sources) {
-            final StreamId after = source.after();
-            if (after == null) {
-                continue;
-            }
-            if (streams.work().steps() > lastStep) {
-                return result.error(TOO_SLOW);
-            }
-            select(source);
-            if (!source.prefetcher().load(history(after), false, streams.tree(), streams.work())) {
-                return result.outcome(Outcome.YIELD);
-            }
-        }
-        return deliver(result).changes(changes);
-    }
-
-    private Result deliver(final Result result) {
+        final ReplyPlan planned = parts;
         changes = 0;
-        final long lastStep = streams.work().steps() + WorkBudget.MAX_STEPS;
-        streams.reader().beginChange();
-        answeredStreams = 0;
-        hasDelivered = false;
-        final ReplyPlan parts = new ReplyPlan(context);
-        for (final Source source : sources) {
-            final StreamId after = source.after();
-            if (!(after == null ? deliverNew(source, parts) : deliverAgain(source, after, parts)) && !hasDelivered) {
-                return result.changed(false);
-            }
-            if (hasDelivered && streams.work().steps() > lastStep) {
-                break; // It names a stream many times, whose history it has just extended.
-            }
+        final Outcome outcome = runSlice(planned);
+        if (outcome != Outcome.TAKEN) {
+            // If it has nothing yet, it can start again under another leader.
+            parts = outcome != Outcome.YIELD && answeredStreams == 0 && history == null ? null : planned;
+            return result.outcome(outcome).changes(changes);
         }
-        return reply(parts, result);
+        parts = null;
+        // A message for a stream that an earlier part has passed would wake nobody again.
+        if (answeredStreams == 0 && continues && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
+            return result.outcome(Outcome.YIELD).changes(changes);
+        }
+        return reply(planned, result).changes(changes);
     }
 
-    /** Sets {@link #share}, or returns the error. */
+    private Outcome runSlice(final ReplyPlan planned) {
+        final long end = streams.work().endOfSlice();
+        streams.reader().beginChange();
+        for (; position < sources.size(); position++) {
+            if (streams.work().steps() >= end || !streams.reader().mayExtendChange()) {
+                return Outcome.YIELD;
+            }
+            final Source source = sources.get(position);
+            final StreamId after = source.after();
+            final Outcome outcome = after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
+            if (outcome != Outcome.TAKEN) {
+                return outcome;
+            }
+        }
+        return Outcome.TAKEN;
+    }
+
+    /** Sets {@link #share} and {@link #planBytes}, or returns the error. */
     private @Nullable CommandError check() {
         int answering = 0;
-        int histories = 0;
-        int planBytes = ReplyPlan.PART_BYTES;
+        planBytes = ReplyPlan.PART_BYTES;
         for (final Source source : sources) {
             final CommandError error = check(source);
             if (error != null) {
                 return error;
             }
             if (source.after() != null || hasNew()) {
+                final long pending = source.after() == null ? 0 : wantedHistory();
                 answering++;
-                histories += source.after() == null ? 0 : 1;
-                planBytes += 4 * ReplyPlan.PART_BYTES
+                planBytes += 3 * ReplyPlan.PART_BYTES
                         + source.name().capacity()
-                        + streams.tree().snapshot().length;
+                        + pending * IdList.BYTES_PER_ID
+                        + (1 + pending / Lookups.MAX_MESSAGES) * (ReplyPlan.PART_BYTES + streams.snapshot().length);
             }
         }
         share = Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering));
         share = count > 0 ? (int) Math.min(count, share) : share;
-        return context.node().readMemory().fits(planBytes + histories * share * IdList.BYTES_PER_ID)
-                ? null
-                : BlockingRead.NO_MEMORY_FOR_DELIVERY;
+        return Lookups.memoryError(planBytes, context);
+    }
+
+    private long wantedHistory() {
+        final ConsumerRow row = groups.consumer();
+        return row.select(consumer, 0, consumer.capacity())
+                ? Math.min(row.pending(), count > 0 ? count : Long.MAX_VALUE)
+                : 0;
     }
 
     private @Nullable CommandError check(final Source source) {
@@ -168,7 +183,7 @@ public final class XReadGroup extends StreamsRead {
             error = Lookups.tableError(streams, true);
         }
         if (error == null && source.after() == null && !isNoAck && hasNew()) {
-            error = Lookups.pendingError(streams, 1);
+            error = Lookups.pendingError(streams);
         }
         return error;
     }
@@ -177,72 +192,95 @@ public final class XReadGroup extends StreamsRead {
         return streams.tree().hasAfter(groups.row().lastId());
     }
 
-    /** Selects the stream and the group, which exist, and the consumer. Returns whether that is due to be recorded as seen. */
+    /** Returns false if the stream or the group was deleted after an earlier part. */
     private boolean select(final Source source) {
-        streams.find(source.name(), 0, source.name().capacity());
-        groups.select(group, 0, group.capacity());
+        return streams.find(source.name(), 0, source.name().capacity()) && groups.select(group, 0, group.capacity());
+    }
+
+    /** Selects the consumer, and returns whether it is due to be recorded as seen. */
+    private boolean selectConsumer() {
         final ConsumerRow row = groups.consumer();
         return !row.select(consumer, 0, consumer.capacity()) || groups.idleMs(row.seenMs()) >= SEEN_INTERVAL_MS;
     }
 
-    private IdList history(final StreamId after) {
-        final IdList ids = new IdList();
-        final StreamId from = after.copy();
-        final ConsumerRow row = groups.consumer();
-        final PendingCursor pending = groups.pending();
-        boolean has = row.number() != 0
-                && row.pending() > 0
-                && from.increment()
-                && pending.seek(from, row.number(), PendingCursor.ANY_TIME);
-        while (has) {
-            ids.add(pending.id());
-            has = ids.size() < Math.min(share, row.pending()) && pending.next();
+    private Outcome deliverNew(final Source source, final ReplyPlan planned) {
+        if (!select(source)) {
+            return Outcome.TAKEN;
         }
-        return ids;
-    }
-
-    /** Returns false if there are messages, but Raft accepts nothing now. */
-    private boolean deliverNew(final Source source, final ReplyPlan parts) {
-        if (answeredStreams > 0 && !streams.reader().mayExtendChange()) {
-            return true; // Its messages are left for the next call.
-        }
-        final boolean isSeenDue = select(source);
-        final StreamTree tree = streams.tree();
-        final long room = isNoAck ? share : Groups.MAX_PENDING - groups.row().pending();
-        final int most = (int) Math.min(Math.min(share, room), groups.row().lag(tree));
+        final boolean isSeenDue = selectConsumer();
+        final int most = (int) Math.min(share, groups.row().lag(streams.tree()));
         if (most == 0 && !isSeenDue) {
-            return true;
+            return Outcome.TAKEN;
         }
         final StreamId from = groups.row().lastId().copy();
         final int delivered = streams.operations().deliver(most, !isNoAck);
         if (delivered == StreamOperations.NOT_ACCEPTED) {
-            return most == 0;
+            return most == 0 ? Outcome.TAKEN : Outcome.AFTER_APPENDS_RESUME;
         }
         changes++;
+        streams.work().addSteps(STEPS_PER_PART);
         if (most > 0) {
             from.increment();
-            new MessageRange(tree.snapshot(), from, MessageRange.HIGHEST, delivered, false)
-                    .addTo(addStream(source.name(), parts));
-            hasDelivered = true;
+            new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false)
+                    .addTo(addStream(source.name(), planned));
         }
-        return true;
+        return Outcome.TAKEN;
     }
 
-    /**
-     * Returns false if Raft accepts nothing now. The messages are then in the reply without being counted again, as they are
-     * if the table is full or too many nodes were read. An empty list would tell the consumer that none are pending.
-     */
-    private boolean deliverAgain(final Source source, final StreamId after, final ReplyPlan parts) {
-        final boolean isSeenDue = select(source);
-        final IdList ids = history(after);
-        final int counted = streams.hasRoom(false) && streams.reader().mayExtendChange() ? ids.size() : 0;
+    private Outcome deliverAgain(final Source source, final StreamId after, final ReplyPlan planned) {
+        final boolean exists = select(source);
+        if (history == null) {
+            history = new ReplyPlan(context);
+            lastListed.set(after);
+            listed = 0;
+            wanted = exists ? wantedHistory() : 0;
+        }
+        final ReplyPlan messages = history;
+        final Outcome outcome = exists ? listPart(messages) : Outcome.TAKEN;
+        if (outcome == Outcome.TAKEN) {
+            addStream(source.name(), planned).replies.arrayHeader(listed);
+            planned.addAll(messages);
+            history = null;
+        }
+        return outcome;
+    }
+
+    /** If the table is full, the messages are listed without counting the delivery, so that they can be acknowledged. */
+    private Outcome listPart(final ReplyPlan messages) {
+        final boolean isSeenDue = selectConsumer();
+        final IdList ids = nextPending();
+        if (!prefetcher.load(ids, false, streams.tree(), streams.work())) {
+            return Outcome.YIELD;
+        }
+        final int counted = streams.hasRoom(false) ? ids.size() : 0;
+        streams.reader().beginChange();
         final int done =
                 counted > 0 || isSeenDue ? streams.operations().redeliver(ids, counted) : StreamOperations.NOT_ACCEPTED;
-        final boolean isChange = done != StreamOperations.NOT_ACCEPTED;
-        changes += isChange ? 1 : 0;
-        hasDelivered |= done > 0;
-        ids.truncate(done > 0 ? done : ids.size());
-        MessageList.addTo(addStream(source.name(), parts), streams.tree().snapshot(), ids);
-        return isChange || counted == 0;
+        if (done == StreamOperations.NOT_ACCEPTED && counted > 0) {
+            return Outcome.AFTER_APPENDS_RESUME;
+        }
+        changes += done == StreamOperations.NOT_ACCEPTED ? 0 : 1;
+        prefetcher.reset();
+        final boolean hasMore = ids.size() == Lookups.MAX_MESSAGES || Math.max(0, done) < counted;
+        ids.truncate(counted > 0 ? done : ids.size());
+        listed += ids.size();
+        lastListed.set(ids.size() > 0 ? ids.get(ids.size() - 1) : lastListed);
+        streams.work().addSteps(STEPS_PER_PART + (long) ids.size());
+        MessageList.addTo(messages, streams.snapshot(), ids);
+        return hasMore && listed < wanted ? Outcome.YIELD : Outcome.TAKEN;
+    }
+
+    private IdList nextPending() {
+        final IdList ids = new IdList();
+        final StreamId from = lastListed.copy();
+        final long number = groups.consumer().number();
+        final long most = Math.min(Lookups.MAX_MESSAGES, wanted - listed);
+        final PendingCursor pending = groups.pending();
+        boolean has = number != 0 && most > 0 && from.increment() && pending.seek(from, number, PendingCursor.ANY_TIME);
+        while (has) {
+            ids.add(pending.id());
+            has = ids.size() < most && pending.next();
+        }
+        return ids;
     }
 }

@@ -47,7 +47,7 @@ public final class TransactionCommands {
     private static boolean isQueued(final Command command) {
         return switch (command) {
             case WATCH -> false;
-            case PING, ECHO, SELECT -> true;
+            case PING, ECHO, SELECT, TIME -> true;
             default -> command.payloadArgument() > 0 || command.is(CommandFlag.AS_IN_REDIS);
         };
     }
@@ -95,15 +95,27 @@ public final class TransactionCommands {
     private static Outcome run(
             final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         final Transaction transaction = context.transaction();
+        context.proposer().staged().discardIfStale();
+        final Transaction.Run unfinished = transaction.run();
+        if (unfinished != null) {
+            return unfinished.resume();
+        }
         if (!transaction.isSupported()) {
             return context.fail("EXECABORT transactions are not supported: nothing was executed");
         }
         if (transaction.failure() != null) {
             return context.fail("EXECABORT " + transaction.failure());
         }
+        final String smallLimit = transaction.smallLimit();
+        final String obstacle = smallLimit != null && context.consensus().knowsWhatIsCommitted()
+                ? context.consensus().largeBatchObstacle()
+                : null;
+        if (obstacle != null) {
+            return context.fail("EXECABORT " + smallLimit + "; " + obstacle);
+        }
+        final boolean isStaged = transaction.hasCommands() || smallLimit != null;
         Outcome refusal = transaction.appends() == 0 ? null : admitAppends(context);
-        if (refusal == null
-                && (transaction.hasCommands() || !transaction.watched().isEmpty())) {
+        if (refusal == null && (isStaged || !transaction.watched().isEmpty())) {
             refusal = Admission.leader(Command.EXEC, Level.STREAMS, context);
         }
         if (refusal != null) {
@@ -112,8 +124,10 @@ public final class TransactionCommands {
         if (transaction.watched().hasChanged(context.node().ports())) {
             return refuse(Replies::nullArray, context);
         }
-        if (transaction.hasCommands()) {
-            return new TransactionRun(context, handlers).run();
+        if (isStaged) {
+            final boolean mustWait = !context.streams().work().mayRead()
+                    || (transaction.mayBeSlow() && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
+            return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
         }
         return transaction.appends() == 0
                 ? send(Value.EMPTY_ARRAY, context)

@@ -5,8 +5,10 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Completion;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.ReadMemory;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestLimits;
 import io.quorumlog.command.reply.PlannedReply;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a transaction's replies once its batch is committed. A transaction that changed nothing is a read: it waits for the
  * commit of the log's end, and until a majority has confirmed the leader.
  *
- * <p>Short replies take only a slot, so transactions can be pipelined. Others hold up the connection, and count as a read's
- * memory.
+ * <p>Short replies take only a slot. Others count as a read's memory.
  */
 final class TransactionReply implements Completion {
     private static final String UNCERTAIN = "UNCERTAIN leadership was lost before the transaction was committed:"
@@ -24,6 +25,9 @@ final class TransactionReply implements Completion {
 
     /** Enough for an ID. Each pipelined command has taken a slot for its QUEUED, so the slots bound these bytes. */
     private static final int SHORT_BYTES_PER_COMMAND = 32;
+
+    /** Replies to writes may exceed the memory for reads by this much, so that readers can't make them fail. */
+    private static final int RESERVED_BYTES = 2 * RequestLimits.MIB;
 
     private static final byte[] NO_TEXT = {};
 
@@ -52,15 +56,20 @@ final class TransactionReply implements Completion {
         replyBytes = replies.bytes();
     }
 
-    /** Returns false if there is no memory for the replies. Otherwise {@link #queue} must follow. */
-    boolean takeMemory() {
-        return longReply == null || longReply.hold(replyBytes);
+    boolean hasMemory(final boolean onlyWrites) {
+        final ReadMemory memory = context.node().readMemory();
+        return longReply == null
+                || memory.fits(replyBytes)
+                || (onlyWrites && replyBytes <= memory.freeBytes() + RESERVED_BYTES);
     }
 
     /** A slot must be free. */
     Outcome queue(final boolean hasChanges) {
         context.pending().add(this, hasChanges ? Await.OWN_ENTRY : Await.READ_BARRIER, 0, 0, 0);
-        return longReply == null ? Outcome.TAKEN : context.continueWith(longReply);
+        if (longReply != null) {
+            longReply.enqueue(replyBytes);
+        }
+        return Outcome.TAKEN;
     }
 
     @Override

@@ -2,7 +2,10 @@ package io.quorumlog.command.transaction;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
 import io.quorumlog.command.Admission;
@@ -17,12 +20,14 @@ import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
 import io.quorumlog.command.Value;
-import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.command.writer.BatchAppends;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +35,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link StagedBatch}, and
  * their results are collected. The batch is appended only if all of them have ended within the limits.
+ * A long transaction pauses between iterations, and holds the table meanwhile.
  */
-final class TransactionRun {
-    private static final int MAX_REPLY_BYTES = 2 * 1024 * 1024;
+final class TransactionRun implements Transaction.Run {
+    /** The commands whose work follows from their request, so that they need no time limit. */
+    private static final Set<Command> BOUNDED = EnumSet.of(
+            Command.XADD,
+            Command.XACK,
+            Command.XDEL,
+            Command.EXPIRE,
+            Command.PEXPIRE,
+            Command.EXPIREAT,
+            Command.PEXPIREAT);
 
-    /** Each attempt may read this many more nodes than the one before it, whose nodes are in a cache by then. */
-    private static final int READS_PER_ATTEMPT = 256;
+    private static final int MAX_SECONDS = 10;
+    /** A user who may only read must not hold up the writers for long. */
+    private static final int MAX_READER_SECONDS = 1;
+    /** All other clients wait for it, so it may read more than they could. */
+    private static final int EXTRA_READS = 256;
 
-    private static final int MAX_ATTEMPTS = 8;
+    private static final int STEPS_PER_COMMAND = 200;
+    private static final int NODES_PER_SLICE = 4096;
 
     private final CommandContext context;
     private final LogView log;
@@ -48,10 +66,15 @@ final class TransactionRun {
     private final List<@Nullable DirectBuffer> requests;
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final ReplyPlan replies;
-    private final long lastStep;
-    /** Whether a command has run in several parts. */
-    private boolean hasParts;
-
+    private final WorkBudget work;
+    private final @Nullable String obstacle;
+    private final long startNs;
+    private int maxSeconds = Integer.MAX_VALUE;
+    private long appendIndex;
+    private int position;
+    // The command at that position, once it has started.
+    private @Nullable Request current;
+    private Result.@Nullable Blocking blocking;
     private int messages;
 
     TransactionRun(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
@@ -61,16 +84,16 @@ final class TransactionRun {
         transaction = context.transaction();
         batch = context.proposer().staged();
 
-        lastStep = context.streams().work().steps() + WorkBudget.MAX_STEPS;
+        work = context.streams().work();
+        obstacle = context.consensus().largeBatchObstacle();
+        startNs = context.consensus().nowNs();
         requests = transaction.requests();
         parser.holdLarge(true);
         replies = new ReplyPlan(context);
     }
 
-    Outcome run() {
-        if (!context.streams().work().mayRead()) {
-            return Outcome.YIELD;
-        }
+    Outcome start() {
+        final boolean isWriter = context.auth().permission().implies(Permission.APPEND);
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
             if (queued != null) {
@@ -80,12 +103,34 @@ final class TransactionRun {
                     return refusal;
                 }
                 mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
+                if (!BOUNDED.contains(request.command())) {
+                    maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
+                }
             }
         }
         final int effectBytes = BatchAppends.effectBytes(transaction);
-        return batch.open(mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes)
-                ? runStaged()
-                : Outcome.AFTER_APPENDS_RESUME;
+        if (!batch.open(
+                mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes, this::onBatchEnded)) {
+            return Outcome.AFTER_APPENDS_RESUME;
+        }
+        appendIndex = log.lastIndex();
+        replies.replies.arrayHeader(requests.size());
+        return resume();
+    }
+
+    private void onBatchEnded() {
+        final long nowNs = context.consensus().nowNs();
+        if (transaction.run() != null) {
+            context.node().nextSlowTransactionNs = nowNs + (nowNs - startNs) / 2;
+        }
+        transaction.onRunEnded();
+        context.request().restart();
+        context.streams().index().dirtyNodes().clear();
+    }
+
+    @Override
+    public void cancel() {
+        batch.discard();
     }
 
     private @Nullable Outcome refusal(final Request request) {
@@ -101,7 +146,7 @@ final class TransactionRun {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }
         // Waiting later would discard the batch at every poll, which may reload the table.
-        return Admission.awaitsDisk(request.command(), context) ? Outcome.POLL : null;
+        return Admission.awaitsRoom(request.command(), context) ? Outcome.POLL : null;
     }
 
     private @Nullable String syntaxError(final Handler handler, final Request request) {
@@ -110,69 +155,73 @@ final class TransactionRun {
         return arguments.error();
     }
 
-    private Outcome runStaged() {
-        final int extraReads = (transaction.attempts() + 1) * READS_PER_ATTEMPT;
+    @Override
+    public Outcome resume() {
+        work.addReads(-EXTRA_READS);
+        final Outcome outcome = runSlice();
+        work.addReads(EXTRA_READS);
+        if (batch.isOpen()) {
+            transaction.suspend(this, context.consensus().nowNs());
+        }
+        return outcome;
+    }
 
-        context.streams().work().addReads(-extraReads);
-        final Outcome failure = runAll();
-        context.streams().work().addReads(extraReads);
+    private Outcome runSlice() {
+        final long end = work.endOfSlice();
+        while (position < requests.size()) {
+            final Outcome failure = step(requests.get(position));
+            if (failure != null) {
+                return failure;
+            }
+            if (position < requests.size() && (work.steps() >= end || !work.mayRead())) {
+                return Outcome.YIELD;
+            }
+        }
+        final boolean isDone = context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
+        final String limit = brokenLimit();
+        return limit != null ? abort(limit) : isDone ? append() : Outcome.YIELD;
+    }
 
-        if (failure != null) {
-            batch.discard();
-            return failure;
+    private Outcome append() {
+        final boolean hasChanges = !batch.isEmpty();
+        if (hasChanges && !context.consensus().acceptsAppends()) {
+            return retry(Outcome.AFTER_APPENDS_RESUME);
         }
         final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
-        if (!reply.takeMemory()) {
-            batch.discard();
+        if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
             return abort("too many long replies are in progress; try again");
         }
-        final boolean hasChanges = !batch.isEmpty();
         batch.propose(() -> BatchAppends.appendReserved(false, context));
         return reply.queue(hasChanges);
     }
 
-    /** Returns null if all commands have run. */
-    private @Nullable Outcome runAll() {
-        replies.replies.arrayHeader(requests.size());
-        long appendIndex = log.lastIndex();
-        for (final DirectBuffer queued : requests) {
-            if (queued == null) {
-                replies.replies.integer(++appendIndex);
-                continue;
-            }
-            final Outcome failure = runCommand(parse(queued));
-            context.request().restart();
-            if (failure != null) {
-                return failure;
-            }
+    /** Runs a command, or a part of it. Returns null unless that ends the batch. */
+    private @Nullable Outcome step(final @Nullable DirectBuffer queued) {
+        if (queued == null) {
+            replies.replies.integer(++appendIndex);
+            position++;
+            return null;
         }
-        return null;
-    }
-
-    private @Nullable Outcome runCommand(final Request request) {
-        Result result;
-        do {
-            result = attempt(request, context.node().newResult());
-            if (result.outcome() == Outcome.TAKEN) {
-                collect(result);
-            }
-            hasParts |= result.outcome() != Outcome.TAKEN;
-            final String limit = brokenLimit();
-            if (limit != null) {
-                return abort(limit);
-            }
-            if (!context.streams().work().mayRead()) {
-                return transaction.countAttempt() < MAX_ATTEMPTS
-                        ? retry(Outcome.YIELD)
-                        : abort("a transaction may read at most " + MAX_ATTEMPTS * READS_PER_ATTEMPT
-                                + " index nodes from the disk; nothing was executed");
-            }
-        } while (result.outcome() == Outcome.YIELD);
+        work.addSteps(STEPS_PER_COMMAND);
+        current = current == null ? parse(queued) : current;
+        final Result result = blocking == null
+                ? attempt(current, context.node().newResult())
+                : blocking.poll(context.node().newResult());
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
         if (result.value() instanceof CommandError error && error.isLimit()) {
             return abort("Transaction discarded because of: " + error.text());
         }
-        return result.outcome() == Outcome.TAKEN ? null : retry(result.outcome());
+        if (result.outcome() == Outcome.TAKEN) {
+            collect(result);
+            position++;
+            current = null;
+            blocking = null;
+            context.request().restart();
+        } else if (result.outcome() != Outcome.YIELD) {
+            return retry(result.outcome());
+        }
+        final String limit = brokenLimit();
+        return limit == null ? null : abort(limit);
     }
 
     /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
@@ -187,10 +236,11 @@ final class TransactionRun {
             return result.outcome(Outcome.YIELD);
         }
         handler.apply(request, context, result);
-        if (handler.route(request) == Route.FRESH_READ || result.value() instanceof BlockingRead.Attempts) {
+        if (handler.route(request) == Route.FRESH_READ || request.command() == Command.XREADGROUP) {
             context.node().traffic().countRead();
         }
-        return result.value() instanceof Result.Blocking blocking ? blocking.poll(result) : result;
+        blocking = result.value() instanceof Result.Blocking command ? command : null;
+        return blocking == null ? result : blocking.poll(result);
     }
 
     private void collect(final Result result) {
@@ -208,26 +258,34 @@ final class TransactionRun {
 
     /** Discarding a batch that can't be undone loads the table again, which stops all stream commands. Once is enough. */
     private Outcome retry(final Outcome wait) {
-        return batch.canUndo()
-                ? wait
-                : abort("a transaction that deletes this many rows cannot wait for the disk; nothing was executed,"
-                        + " so send the deletion and the other commands in separate transactions");
+        if (!batch.canUndo()) {
+            return abort(
+                    "a transaction that deletes this much cannot wait for the disk; nothing was executed, so try again");
+        }
+        batch.discard();
+        return wait;
     }
 
     private @Nullable String brokenLimit() {
-        if (batch.effectBytes() > StagedBatch.MAX_EFFECT_BYTES) {
-            return limit("the rows that a transaction changes are", StagedBatch.MAX_EFFECT_BYTES);
+        final long dirtyBytes = context.streams().index().dirtyNodes().bytes();
+        if (obstacle != null && !batch.hasOneTableEntry()) {
+            return limit("a transaction's changes to streams and groups are", TableEntry.MAX_LENGTH) + "; " + obstacle;
         }
-        // A single part fits a batch, even if its message is larger than a batch of several.
-        if (batch.batchBytes() > StagedBatch.MAX_BATCH_BYTES && (requests.size() > 1 || hasParts)) {
-            return limit("the log entries of a transaction are", StagedBatch.MAX_BATCH_BYTES);
+        // A single message fits a frame, even if it is larger than a batch of several.
+        if (obstacle != null
+                && batch.batchBytes() + dirtyBytes > PeerLimits.MAX_ATOMIC_BATCH_BYTES
+                && requests.size() > Math.min(1, messages)) {
+            return limit("the log entries of a transaction are", PeerLimits.MAX_ATOMIC_BATCH_BYTES) + "; " + obstacle;
         }
-        if (replies.bytes() > MAX_REPLY_BYTES) {
-            return limit("apart from messages, the replies of a transaction are", MAX_REPLY_BYTES);
+        if (batch.size() + dirtyBytes > PeerLimits.MAX_LARGE_BATCH_BYTES) {
+            return limit("the log entries of a transaction are", PeerLimits.MAX_LARGE_BATCH_BYTES);
         }
-        return context.streams().work().steps() > lastStep
-                ? "a transaction is limited to " + WorkBudget.MAX_STEPS
-                        + " steps of work; nothing was executed, so split it or search less"
+        final int maxReplyBytes = context.node().limits().readBytes() / 2;
+        if (replies.bytes() > maxReplyBytes) {
+            return limit("apart from messages, the replies of a transaction are", maxReplyBytes);
+        }
+        return context.consensus().nowNs() - startNs > TimeUnit.SECONDS.toNanos(maxSeconds)
+                ? "this transaction may run for at most " + maxSeconds + " s; nothing was executed, so split it"
                 : null;
     }
 
@@ -237,6 +295,7 @@ final class TransactionRun {
 
     /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
     private Outcome abort(final String reason) {
+        batch.discard();
         transaction.abort(reason);
         return context.fail("EXECABORT " + reason);
     }

@@ -48,6 +48,11 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     /** The pool that owns {@link #held}. */
     private BufferPool heldFrom;
 
+    /** Input that follows {@link #held}; null until it is first needed. */
+    private PipelineBuffer pipeline;
+    /** Whether {@link #pipeline} takes no input until {@link #resumePipeline}. */
+    private boolean isPipelinePaused;
+
     private boolean inputEnded;
     private boolean isFinished;
     private boolean isLingering;
@@ -111,13 +116,53 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         if (isReady(SelectionKey.OP_WRITE)) {
             onWritable();
         }
-        if (isReady(SelectionKey.OP_READ) || transport().mayHoldBytes()) {
+        if (isReady(SelectionKey.OP_READ) || transport().mayHoldBytes() || hasBufferedRequests()) {
             if (isLingering) {
                 discardInput();
+            } else if (!mayRead() && mustReadAhead()) {
+                readAhead(nowNs - lastMovedNs);
+                settle();
             } else {
                 read(nowNs);
                 settle();
             }
+        }
+    }
+
+    private boolean hasBufferedRequests() {
+        return pipeline != null && !pipeline.isEmpty();
+    }
+
+    /** Whether the session waits for a client that may itself be waiting to send. */
+    private boolean mustReadAhead() {
+        return ranOutOfRoom
+                && !output.isEmpty()
+                && !inputEnded
+                && !isFinished
+                && !isPipelinePaused
+                && !session.isUnauthenticated()
+                && (pipeline == null || !pipeline.hasEnded());
+    }
+
+    private void readAhead(final long stalledNs) throws IOException {
+        pipeline = pipeline == null ? new PipelineBuffer(clients.pipelines(), clients.outputs()) : pipeline;
+        // A client that is reading its replies needs no help.
+        isPipelinePaused = stalledNs < NetLimits.PIPELINE_CHECK_NS || !pipeline.fill(this, clients.readBytes());
+        if (isPipelinePaused && stalledNs >= NetLimits.STALLED_INPUT_NS) {
+            clients.logClosed(
+                    this,
+                    "it has read no reply for 30 seconds, and its pipeline exceeds the " + (pipeline.bytes() >> 20)
+                            + " MiB that could be buffered; send shorter pipelines");
+            close();
+        } else if (isPipelinePaused) {
+            clients.addPausedPipeline(this);
+        }
+    }
+
+    void resumePipeline() {
+        isPipelinePaused = false;
+        if (!isLingering) {
+            settle();
         }
     }
 
@@ -131,7 +176,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             final ByteBuffer space = target.space();
             final int room = Math.min(Math.min(space.remaining(), readLimit), budget);
             space.limit(space.position() + room);
-            final int count = read(space);
+            final int count = hasBufferedRequests() ? pipeline.read(space) : read(space);
             if (count > 0) {
                 target.tail += count;
                 budget -= count;
@@ -226,11 +271,12 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             held.moveToFront();
             return held;
         }
-        if (!mayTakeLarge(needed)) {
-            waitForMemory(needed);
+        final int capacity = session.bytesExpected();
+        if (!mayTakeLarge(capacity)) {
+            waitForMemory(capacity);
             return null;
         }
-        hold(held, needed, clients.largeInputs());
+        hold(held, capacity, clients.largeInputs());
         return held;
     }
 
@@ -290,7 +336,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         }
         final int needed = session.bytesNeeded();
         final boolean large = needed > NetLimits.SHARED_INPUT_BYTES
-                && (held != null && held.capacity() >= needed || mayTakeLarge(needed));
+                && (held != null && held.capacity() >= needed || mayTakeLarge(session.bytesExpected()));
         final boolean medium = needed > length
                 && needed > NetLimits.LITTLE_INPUT_BYTES
                 && needed <= NetLimits.SHARED_INPUT_BYTES
@@ -300,7 +346,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                 && held.capacity() >= wanted
                 && (large || held.capacity() <= Math.max(4 * BufferPool.capacityFor(wanted), 4 * 1024));
         if (!fits) {
-            hold(chunk, wanted, large ? clients.largeInputs() : chunk == held ? heldFrom : clients.smallInputs());
+            hold(
+                    chunk,
+                    large ? session.bytesExpected() : wanted,
+                    large ? clients.largeInputs() : chunk == held ? heldFrom : clients.smallInputs());
         } else if (chunk != held) {
             held.buffer.putBytes(0, chunk.buffer, chunk.head, length);
             held.head = 0;
@@ -468,6 +517,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
      * reply is written.
      */
     private void settle() {
+        if (!isOpen()) {
+            return;
+        }
         if (certificateName != null && session.isUnidentified()) {
             clients.logUnknownCertificate(this, certificateName);
             certificateName = null;
@@ -484,10 +536,10 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             }
         }
         final boolean mayRead = mayRead();
-        interestIn(SelectionKey.OP_READ, mayRead);
+        interestIn(SelectionKey.OP_READ, mayRead || mustReadAhead());
         if (isFinished && output.isEmpty() && !transport().hasUnwritten()) {
             end();
-        } else if (mayRead && transport().mayHoldBytes()) {
+        } else if (mayRead && (transport().mayHoldBytes() || hasBufferedRequests())) {
             clients.addReady(this);
         }
         if (transport().isEncrypted() && isOpen()) {
@@ -550,6 +602,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             closeSocket();
             session.close();
             releaseHeld();
+            if (pipeline != null) {
+                pipeline.release();
+            }
             clients.onClosed(this);
         }
     }
@@ -576,11 +631,9 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     public int room() {
         final long queued = output.queuedBytes();
         if (!clients.outputs().isExhausted()) {
-            ranOutOfRoom |= queued >= NetLimits.ENTRY_OUTPUT_BYTES;
-            return queued >= NetLimits.ENTRY_OUTPUT_BYTES ? 0 : MAX_CLAIM_BYTES;
+            return hasQueued(NetLimits.ENTRY_OUTPUT_BYTES) ? 0 : MAX_CLAIM_BYTES;
         }
-        ranOutOfRoom |= queued >= NetLimits.LEAST_OUTPUT_BYTES;
-        return queued >= NetLimits.LEAST_OUTPUT_BYTES
+        return hasQueued(NetLimits.LEAST_OUTPUT_BYTES)
                 ? 0
                 : (int) Math.max(LEAST_ROOM_BYTES, NetLimits.LEAST_OUTPUT_BYTES - queued);
     }
@@ -590,8 +643,18 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         // While the total output budget is exhausted, each client may queue only a little.
         final long most =
                 clients.outputs().isExhausted() ? NetLimits.LEAST_OUTPUT_BYTES : NetLimits.CLIENT_OUTPUT_BYTES;
-        final boolean overfull = output.queuedBytes() >= most;
-        ranOutOfRoom |= overfull;
-        return overfull;
+        return hasQueued(most);
+    }
+
+    private boolean hasQueued(final long most) {
+        if (output.queuedBytes() < most) {
+            return false;
+        }
+        ranOutOfRoom = true;
+        // If the socket is already full, no write follows that would settle this.
+        if (mustReadAhead()) {
+            interestIn(SelectionKey.OP_READ, true);
+        }
+        return true;
     }
 }

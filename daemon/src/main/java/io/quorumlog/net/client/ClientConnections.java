@@ -42,7 +42,8 @@ public final class ClientConnections {
     private final BufferPool smallInputs;
     private final BufferPool largeInputs;
     private final BufferPool outputs;
-    private final ClientHeap heap = new ClientHeap(Runtime.getRuntime().maxMemory());
+    private final BufferPool pipelines;
+    private final ClientHeap heap = new ClientHeap(Runtime.getRuntime().maxMemory() - NetMemory.extraHeapBytes());
     private final DeadClientDetector deadClientDetector;
     private final NanoClock clock;
     private final Chunk sharedInput = new Chunk(NetLimits.SHARED_INPUT_BYTES);
@@ -57,6 +58,7 @@ public final class ClientConnections {
     private final ArrayDeque<ClientConnection> resumed = new ArrayDeque<>();
 
     private final ArrayDeque<ClientConnection> lingering = new ArrayDeque<>();
+    private final ArrayDeque<ClientConnection> pausedPipelines = new ArrayDeque<>();
     private final LogRateLimiter closeLogLimiter = new LogRateLimiter(3, TimeUnit.SECONDS.toNanos(5));
     private final LogRateLimiter unknownCertificates = new LogRateLimiter(10, TimeUnit.SECONDS.toNanos(5));
 
@@ -72,6 +74,7 @@ public final class ClientConnections {
     private Sessions sessions;
     private long nowNs;
     private long stallCheckNs;
+    private long pipelineCheckNs;
     private long budgetEndNs;
 
     /**
@@ -91,6 +94,7 @@ public final class ClientConnections {
         this.smallInputs = new BufferPool(memory.smallInputBytes(), NetLimits.CACHED_BYTES / 2);
         this.largeInputs = new BufferPool(memory.largeInputBytes(), NetLimits.CACHED_BYTES / 2);
         this.outputs = new BufferPool(memory.outputBytes(), NetLimits.CACHED_BYTES);
+        this.pipelines = new BufferPool(memory.pipelineBytes(), 0);
     }
 
     public void start(final Sessions target, final long now) {
@@ -105,6 +109,7 @@ public final class ClientConnections {
         smallInputs.limit(memory.smallInputBytes());
         largeInputs.limit(memory.largeInputBytes());
         outputs.limit(memory.outputBytes());
+        pipelines.limit(memory.pipelineBytes());
     }
 
     public void time(final long now) {
@@ -223,6 +228,9 @@ public final class ClientConnections {
      */
     public void fireTimers() {
         closeDeadClients(deadClientDetector.fireTimers(nowNs, count > 0));
+        while (!pausedPipelines.isEmpty() && nowNs - pipelineCheckNs >= 0) {
+            pausedPipelines.pollFirst().resumePipeline();
+        }
         while (mayAnybodyLookAhead()) {
             waitingToLookAhead.pollFirst().onMemoryToLookAhead();
         }
@@ -247,6 +255,9 @@ public final class ClientConnections {
             return 0;
         }
         long waitNs = deadClientDetector.waitNs(now, count > 0);
+        if (!pausedPipelines.isEmpty()) {
+            waitNs = Math.min(waitNs, pipelineCheckNs - now);
+        }
         if (!lingering.isEmpty()) {
             waitNs = Math.min(waitNs, lingering.peekFirst().lingerDeadlineNs() - now);
         }
@@ -292,7 +303,8 @@ public final class ClientConnections {
             final ClientConnection next = waitingForLarge.peekFirst();
             if (next.isOpen()) {
                 roomBytes -= BufferPool.capacityFor(next.memoryNeeded());
-                if (roomBytes < 0) {
+                // The budget may have shrunk below one long list of IDs.
+                if (roomBytes < 0 && largeInputs.takenBytes() > 0) {
                     return;
                 }
             }
@@ -376,7 +388,8 @@ public final class ClientConnections {
 
     /** Whether a connection may take a large buffer now. A connection that was woken after waiting has priority. */
     boolean mayTakeLarge(final int bytes, final boolean hasWaited) {
-        return (hasWaited || waitingForLarge.isEmpty()) && largeInputs.hasRoomFor(bytes);
+        return (hasWaited || waitingForLarge.isEmpty())
+                && (largeInputs.hasRoomFor(bytes) || largeInputs.takenBytes() == 0);
     }
 
     /**
@@ -472,6 +485,15 @@ public final class ClientConnections {
     /** Schedules a connection to resume in an upcoming iteration. The loop does not block until then. */
     void addResumed(final ClientConnection connection) {
         resumed.addLast(connection);
+    }
+
+    void addPausedPipeline(final ClientConnection connection) {
+        pipelineCheckNs = pausedPipelines.isEmpty() ? nowNs + NetLimits.PIPELINE_CHECK_NS : pipelineCheckNs;
+        pausedPipelines.addLast(connection);
+    }
+
+    BufferPool pipelines() {
+        return pipelines;
     }
 
     void addLingering(final ClientConnection connection) {

@@ -119,6 +119,12 @@ public final class NetLimits {
      */
     public static final int CLIENT_OUTPUT_BYTES = 16 * 1024 * 1024;
 
+    /** Requests that are buffered for a client that writes its whole pipeline before it reads, memory permitting. */
+    public static final int PIPELINE_BYTES = 128 * 1024 * 1024;
+
+    /** How long a client must have read nothing before its requests are buffered, and the pause while there is no room. */
+    public static final long PIPELINE_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /**
      * Limit on the queued reply bytes of all clients, memory permitting. Above it, each client may queue only
      * {@link #LEAST_OUTPUT_BYTES}.

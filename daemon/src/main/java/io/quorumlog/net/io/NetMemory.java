@@ -2,6 +2,7 @@ package io.quorumlog.net.io;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.VMOption;
 import io.quorumlog.codec.server.RequestParser;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -16,6 +17,7 @@ import java.lang.management.ManagementFactory;
  * @param largeInputBytes budget for the unparsed bytes of all requests that are too large for the shared buffer
  * @param smallInputBytes budget for the unparsed bytes of all other clients, many of which may be paused at once
  * @param outputBytes budget for the queued replies of all clients
+ * @param pipelineBytes budget for the requests of all clients that are not reading their replies yet
  */
 public record NetMemory(
         int maxPeers,
@@ -23,7 +25,8 @@ public record NetMemory(
         int peerOutputBytes,
         long largeInputBytes,
         long smallInputBytes,
-        long outputBytes) {
+        long outputBytes,
+        long pipelineBytes) {
     /**
      * Reserved for the shared input buffer, unidentified peer connections, and the log's read buffers, not counting its
      * largest record.
@@ -42,6 +45,9 @@ public record NetMemory(
 
     /** Peers that get memory before clients get more than their minimum, so that a cluster can grow to five. */
     private static final int RESERVED_PEERS = 4;
+
+    /** The usable part of a heap of 80 MiB. */
+    private static final long SMALL_HEAP_BYTES = 81_133_568;
 
     private static final long LEAST_OUTPUT_BYTES = 4L * 1024 * 1024;
 
@@ -77,7 +83,9 @@ public record NetMemory(
         final long outputs = Math.min(NetLimits.ALL_OUTPUT_BYTES, directBytes - fixedBytes - inputs);
         final long furtherPeers = (directBytes - fixedBytes - inputs - outputs) / peerBytes;
         final int maxPeers = (int) Math.min(NetLimits.MAX_PEERS, peers + sparePeers + furtherPeers);
-        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, inputs - large, outputs);
+        final long pipelines = Math.min(
+                NetLimits.PIPELINE_BYTES, directBytes - fixedBytes(settings, maxPeers, peerBytes) - inputs - outputs);
+        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, inputs - large, outputs, pipelines);
     }
 
     /** The least memory with which all {@link #maxPeers} peers have room. */
@@ -88,12 +96,22 @@ public record NetMemory(
     /** Lowers the clients' budgets until everything fits in {@code bytes}, but not below their minimum. */
     public NetMemory within(final NetSettings settings, final long bytes) {
         final long clientBytes = leastClientBytes(settings) + Math.max(0, bytes - leastBytes(settings));
-        if (clientBytes >= largeInputBytes + smallInputBytes + outputBytes) {
-            return this;
+        final long spareBytes = clientBytes - largeInputBytes - smallInputBytes - outputBytes;
+        if (spareBytes >= 0) {
+            return spareBytes >= pipelineBytes
+                    ? this
+                    : new NetMemory(
+                            maxPeers,
+                            peerInputBytes,
+                            peerOutputBytes,
+                            largeInputBytes,
+                            smallInputBytes,
+                            outputBytes,
+                            spareBytes);
         }
         final long large = largeInputBytes(settings, clientBytes);
         final long small = large / SMALL_SHARE;
-        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, small, clientBytes - large - small);
+        return new NetMemory(maxPeers, peerInputBytes, peerOutputBytes, large, small, clientBytes - large - small, 0);
     }
 
     private static long peerBytes(final int inputBytes, final int outputBytes) {
@@ -137,13 +155,28 @@ public record NetMemory(
                 .getVMOption("MaxDirectMemorySize")
                 .getValue());
         final long heapBytes = Runtime.getRuntime().maxMemory();
-        return allowedBytes(configured > 0 ? configured : heapBytes, memoryBytes(usesTls), heapBytes);
+        return allowedBytes(
+                configured > 0 ? configured : heapBytes, memoryBytes(usesTls), heapBytes - extraHeapBytes());
+    }
+
+    /**
+     * The heap that the JVM has chosen beyond that of a small node. It is used only for large requests, and only if the settings
+     * leave that much memory.
+     */
+    public static long extraHeapBytes() {
+        final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        final VMOption heap = options.getVMOption("MaxHeapSize");
+        final boolean isDerived = heap.getOrigin() == VMOption.Origin.ERGONOMIC
+                && Long.parseLong(heap.getValue())
+                        <= Long.parseLong(
+                                options.getVMOption("ErgoHeapSizeLimit").getValue());
+        return isDerived ? Math.max(0, Runtime.getRuntime().maxMemory() - SMALL_HEAP_BYTES) : 0;
     }
 
     /** Like {@link #allowedBytes(boolean)}, without the JVM's limit. */
     public static long availableBytes(final boolean usesTls) {
         return allowedBytes(
-                Long.MAX_VALUE, memoryBytes(usesTls), Runtime.getRuntime().maxMemory());
+                Long.MAX_VALUE, memoryBytes(usesTls), Runtime.getRuntime().maxMemory() - extraHeapBytes());
     }
 
     private static long memoryBytes(final boolean usesTls) {

@@ -248,12 +248,12 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         close("it was removed from the cluster");
     }
 
-    /** Writes a final small frame before the connection is closed. If the socket is full, the frame is lost. */
-    private void writeAtOnce() {
+    /** Writes as much as the socket takes now. */
+    void writeAtOnce() {
         try {
             transport().write(output, new ByteBuffer[NetLimits.BUFFERS_PER_WRITE]);
         } catch (final IOException e) {
-            // The connection is about to be closed anyway.
+            // The next regular write reports it, unless the connection is closed before that.
             return;
         }
     }
@@ -342,7 +342,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         while (budget > 0) {
             makeRoom();
             final ByteBuffer space = input.space();
-            final int room = space.remaining();
+            final int room = Math.min(space.remaining(), NetLimits.PEER_READ_AHEAD_BYTES);
+            space.limit(space.position() + room);
             final int count = read(space);
             if (count < 0) {
                 throw new IOException("closed by the other end");
@@ -352,6 +353,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
             if (count > 0) {
                 lastReceivedNs = nowNs;
                 takeFrames();
+                budget = links.replica().hasReceivedEnough() ? 0 : budget;
             }
             if (!isOpen() || count < room && !transport().mayHoldBytes()) {
                 return;
@@ -390,9 +392,11 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     /** A frame of entries may take long to arrive. Meanwhile, the part received shows that the leader is alive. */
     private void reportEntriesInFlight() {
-        if (stage == Stage.UP
-                && input.length() >= PeerMessage.HEADER_LENGTH
-                && input.buffer.getByte(input.head + PeerMessage.KIND_OFFSET) == MessageKind.APPEND_ENTRIES) {
+        if (stage != Stage.UP || input.length() < PeerMessage.HEADER_LENGTH) {
+            return;
+        }
+        final byte kind = input.buffer.getByte(input.head + PeerMessage.KIND_OFFSET);
+        if (kind == MessageKind.APPEND_ENTRIES || kind == MessageKind.BATCH_PART) {
             final long term = input.buffer.getLong(input.head + PeerMessage.TERM_OFFSET, ByteOrder.LITTLE_ENDIAN);
             links.replica().onEntriesInFlight(link.id(), term);
         }

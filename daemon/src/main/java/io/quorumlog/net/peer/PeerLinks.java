@@ -204,6 +204,11 @@ public final class PeerLinks implements PeerTransport {
         claimed.commit(length, nowNs);
     }
 
+    @Override
+    public void writeClaimed() {
+        claimed.writeAtOnce();
+    }
+
     // Called by the event loop.
 
     public void time(final long now) {

@@ -53,6 +53,16 @@ public final class ConsumerRow {
         return this;
     }
 
+    /** Selects the consumer with the next higher number. Returns false if there is none. */
+    public boolean selectAfter(final long consumer) {
+        final boolean exists =
+                byNumber.begin(group, GroupKey.CONSUMER).add(consumer).findAfter();
+        if (exists) {
+            select(byNumber.numberInRow(GroupKey.OF_KIND));
+        }
+        return exists;
+    }
+
     /** Selects the first consumer in the order of names. Returns false if there is none. */
     public boolean first() {
         return adopt(byName.begin(group, GroupKey.CONSUMER_NAME).findFrom());
@@ -90,8 +100,9 @@ public final class ConsumerRow {
         return pending;
     }
 
+    /** The table must be unchanged since the consumer was selected. */
     public byte[] name() {
-        final Row row = find();
+        final Row row = byNumber.row;
         final byte[] name = new byte[row.valueLength() - STATE_LENGTH];
         row.buffer().getBytes(row.valueOffset() + STATE_LENGTH, name);
         return name;

@@ -14,8 +14,8 @@ public final class Groups {
     /** Of a group, and of a consumer. */
     public static final int MAX_NAME_LENGTH = 256;
 
-    /** Per group, so that a consumer that never acknowledges does not fill the table for all others. */
-    public static final int MAX_PENDING = 100_000;
+    /** A group may have this many pending messages until the table is full, and more while that harms no other. */
+    public static final int GUARANTEED_PENDING = 100_000;
 
     /** A time that is further ahead than this comes from a clock that had jumped. */
     private static final long MAX_SKEW_MS = 60_000;
@@ -102,6 +102,11 @@ public final class Groups {
 
     public ConsumerRow consumer() {
         return consumer;
+    }
+
+    /** The consumers with at least this many pending messages. */
+    public ConsumerList consumers(final long leastPending) {
+        return new ConsumerList(rows, group, leastPending);
     }
 
     public PendingCursor pending() {

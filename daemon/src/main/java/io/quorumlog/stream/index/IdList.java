@@ -36,4 +36,20 @@ public final class IdList {
         size = newSize;
         values = Arrays.copyOf(values, 2 * size);
     }
+
+    public IdCursor cursor() {
+        return new IdCursor() {
+            private int next;
+
+            @Override
+            public int remaining() {
+                return size - next;
+            }
+
+            @Override
+            public StreamId id() {
+                return get(next++);
+            }
+        };
+    }
 }

@@ -19,7 +19,13 @@ public final class Prefetcher {
      * @param withNext whether the command also searches for the message after each ID
      */
     public boolean load(final IdList ids, final boolean withNext, final StreamTree tree, final WorkBudget work) {
-        while (done < ids.size()) {
+        return load(ids, ids.size(), withNext, tree, work);
+    }
+
+    /** The same for the IDs before a position. */
+    public boolean load(
+            final IdList ids, final int end, final boolean withNext, final StreamTree tree, final WorkBudget work) {
+        while (done < end) {
             final StreamId id = ids.get(done++);
             tree.rankFrom(id);
             if (withNext) {

@@ -37,6 +37,9 @@ public final class StreamIndex {
     /** Copies of the nodes on the path to a message that is being removed. */
     private final List<Pointers> path = new ArrayList<>();
 
+    private final StreamRow other = new StreamRow();
+    private int nodesLeft;
+
     public StreamIndex(final ReplicatedTable table, final Proposer proposer, final StreamReader reader) {
         this.proposer = proposer;
         this.reader = reader;
@@ -99,6 +102,9 @@ public final class StreamIndex {
             final long total = addLevel(stream, level, edge.clear()).total();
             if (rest < total) {
                 final long removed = removeBelow(edge, rest, lostUpTo, 0);
+                if (proposer.staged().isOpen()) {
+                    reader.dirty.streams.put(stream.number, stream.height);
+                }
                 store(stream, level, edge);
                 return removed;
             }
@@ -125,7 +131,9 @@ public final class StreamIndex {
         final long removed = removeBelow(child, rest, lostUpTo, depth + 1);
         // A node with one pointer is replaced by that pointer, so a count of 1 always means a message.
         final int last = child.size() - 1;
-        final long index = last == 0 ? child.index(0) : appendNode(child);
+        final long index = last == 0
+                ? child.index(0)
+                : proposer.staged().isOpen() ? reader.dirty.put(list.index(slot), child) : appendNode(child);
         list.set(slot, child.ms(last), child.sequence(last), index, count - removed, child.oldest());
         return removed;
     }
@@ -138,7 +146,67 @@ public final class StreamIndex {
         stream.resetIndex();
     }
 
+    public DirtyNodes dirtyNodes() {
+        return reader.dirty;
+    }
+
+    /** Appends the {@link DirtyNodes} of all streams, but at most this many. Returns whether none is left. */
+    public boolean writeDirtyNodes(final int most) {
+        nodesLeft = most;
+        while (nodesLeft > 0 && !reader.dirty.streams.isEmpty()) {
+            other.number = reader.dirty.streams.firstKey();
+            writeLevels(other);
+        }
+        return reader.dirty.streams.isEmpty();
+    }
+
+    /** Appends all {@link DirtyNodes} of a stream. */
+    public void writeDirtyNodes(final StreamRow stream) {
+        if (!reader.dirty.streams.isEmpty()) {
+            nodesLeft = Integer.MAX_VALUE;
+            writeLevels(stream);
+        }
+    }
+
+    private void writeLevels(final StreamRow stream) {
+        for (int level = reader.dirty.streams.getOrDefault(stream.number, 0); level > 0; level--) {
+            if (writeChildren(addLevel(stream, level, edge.clear()))) {
+                store(stream, level, edge);
+            }
+        }
+        if (nodesLeft-- > 0) {
+            reader.dirty.streams.remove(stream.number);
+        }
+    }
+
+    /** Children come first, so that a node is newer than everything under it. Returns whether the list has changed. */
+    private boolean writeChildren(final Pointers list) {
+        boolean hasChanged = false;
+        for (int slot = 0; slot < list.size() && nodesLeft > 0; slot++) {
+            final long index = list.index(slot);
+            if (!DirtyNodes.isDirty(index)) {
+                continue;
+            }
+            final Pointers child = reader.dirty.get(index, new Pointers());
+            writeChildren(child);
+            if (nodesLeft-- > 0) {
+                reader.dirty.remove(index);
+                list.repoint(slot, append(child), child.oldest());
+                hasChanged = true;
+            } else {
+                reader.dirty.put(index, child);
+            }
+        }
+        return hasChanged;
+    }
+
     public long appendNode(final Pointers list) {
+        nodesLeft = Integer.MAX_VALUE;
+        writeChildren(list);
+        return append(list);
+    }
+
+    private long append(final Pointers list) {
         return proposer.appendReferenced(RecordKind.NODE, node, list.encode(node, Long.BYTES));
     }
 

@@ -36,6 +36,7 @@ public final class StreamReader {
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
     private final Pointers stagedNode = new Pointers();
 
+    final DirtyNodes dirty = new DirtyNodes();
     private long changes;
     private long nodesOfChange;
 
@@ -82,6 +83,9 @@ public final class StreamReader {
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     public Pointers node(final long index) {
         budget.addSteps(STEPS_PER_NODE);
+        if (DirtyNodes.isDirty(index)) {
+            return dirty.get(index, stagedNode);
+        }
         if (index > log.lastIndex() && proposer.staged().isOpen()) {
             final DirectBuffer payload = proposer.staged().payload(index);
             return stagedNode.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));

@@ -118,7 +118,7 @@ final class ScriptEnvironmentIT extends ScriptFixture {
                     options.stream().filter(option -> option.startsWith(ours)).toList());
         }
         assertTrue(
-                options.containsAll(List.of("-XX:+UseSerialGC", "-XX:MaxDirectMemorySize=160m")), options.toString());
+                options.containsAll(List.of("-XX:+UseSerialGC", "-XX:MaxDirectMemorySize=288m")), options.toString());
         assertEquals(List.of("an 'argument'", "*"), options.subList(options.size() - 2, options.size()));
     }
 

@@ -1,0 +1,113 @@
+package io.quorumlog.command.compat;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ActiveCommand;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Replies;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.Subcommands;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** CLIENT. An admin sees and unblocks all connections of this node, and any other user only their own. */
+public final class ClientCommand {
+    private ClientCommand() {}
+
+    public static Result client(final Request request, final CommandContext context, final Result result) {
+        final ArgumentCursor arguments = context.node().arguments(request, 2);
+        return switch (Subcommands.name(request)) {
+            case "SETINFO" -> result.ok();
+            case "SETNAME" -> {
+                context.setName(arguments.hasNext() ? request.echo(2) : "");
+                yield result.ok();
+            }
+            case "GETNAME" ->
+                result.reply(context.name().isEmpty() ? Replies::nullBulk : replies -> replies.bulk(context.name()));
+            case "ID" -> result.integer(context.connectionId());
+            case "INFO" -> result.reply(replies -> replies.bulk(describe(context)));
+            case "LIST" -> list(arguments, context, result);
+            case "UNBLOCK" -> unblock(arguments, context);
+            default -> result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
+        };
+    }
+
+    private static boolean isVisible(final CommandContext other, final CommandContext context) {
+        return context.auth().permission() == Permission.ADMIN
+                || (Objects.equals(other.auth().user(), context.auth().user())
+                        && other.auth().permission() == context.auth().permission());
+    }
+
+    private static Result list(final ArgumentCursor arguments, final CommandContext context, final Result result) {
+        final Set<Long> ids = new HashSet<>();
+        final String type = arguments.accept(Keyword.TYPE, 1)
+                ? arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT)
+                : "";
+        arguments.require(
+                Set.of("", "normal", "pubsub", "master", "replica", "slave").contains(type),
+                "ERR Unknown client type '" + type + "'");
+        arguments.require(!arguments.hasNext() || arguments.accept(Keyword.ID, 1), Errors.SYNTAX);
+        while (arguments.hasNext()) {
+            ids.add(arguments.integer("ERR Invalid client ID"));
+        }
+        if (arguments.error() != null) {
+            return result.error(arguments.error());
+        }
+        final ReplyPlan lines = new ReplyPlan(context);
+        for (final CommandContext other : context.node().connections().values()) {
+            if (isVisible(other, context)
+                    && (ids.isEmpty() || ids.contains(other.connectionId()))
+                    && (type.isEmpty() || type.equals(other.isSubscriber() ? "pubsub" : "normal"))) {
+                final byte[] line = describe(other).getBytes(StandardCharsets.UTF_8);
+                lines.replies.bytes(new UnsafeBuffer(line), 0, line.length);
+            }
+        }
+        final ReplyPlan plan = new ReplyPlan(context);
+        plan.replies.bulkHeader(lines.bytes());
+        plan.addAll(lines).replies.crLf();
+        return result.plan(plan);
+    }
+
+    private static String describe(final CommandContext client) {
+        final long nowNs = client.consensus().nowNs();
+        final String flags = (client.isSubscriber() ? "P" : "")
+                + (client.isInTransaction() ? "x" : "")
+                + (client.isBlocked() ? "b" : "");
+        final Command last = client.lastCommand();
+        return "id=" + client.connectionId() + " addr=" + client.auth().address() + " name="
+                + client.name().replace(' ', '_')
+                + " age=" + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.openedNs()) + " idle="
+                + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.lastRequestNs())
+                + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 cmd="
+                + (last == null ? "NULL" : last.lowerCaseName())
+                + " user="
+                + Objects.requireNonNullElse(client.auth().user(), "default").replace(' ', '_') + " resp="
+                + (client.replies().isResp3() ? 3 : 2) + "\n";
+    }
+
+    /** The other connection uses the node's result meanwhile, so this takes a new one. */
+    private static Result unblock(final ArgumentCursor arguments, final CommandContext context) {
+        arguments.require(arguments.hasNext(), "ERR wrong number of arguments for 'client|unblock' command");
+        final CommandContext other =
+                arguments.hasNext() ? context.node().connections().get(arguments.integer()) : null;
+        final boolean fails = !arguments.accept(Keyword.TIMEOUT) && arguments.accept(Keyword.ERROR);
+        arguments.require(!arguments.hasNext(), "ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        if (arguments.error() != null) {
+            return context.node().newResult().error(arguments.error());
+        }
+        final ActiveCommand blocked = other != null && isVisible(other, context) ? other.active() : null;
+        final boolean isUnblocked =
+                blocked != null && blocked.unblock(fails ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null);
+        return context.node().newResult().integer(isUnblocked ? 1 : 0);
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.LogView;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestLimits;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.reply.BlockingRead;
+import java.util.ArrayList;
+import java.util.List;
+
+/** KEYS: a whole SCAN, a page per iteration. An instance is one request. */
+public final class KeysCommand implements Handler, BlockingRead.Attempts {
+    private final CommandContext context;
+    private byte[] pattern = {};
+    private ReplyPlan names;
+    private int count;
+    private long cursor;
+    // The log's last entry at the previous page.
+    private long seenIndex;
+    private long seenTerm;
+
+    public KeysCommand(final CommandContext context) {
+        this.context = context;
+        names = new ReplyPlan(context);
+    }
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        ScanCommand.checkPattern(arguments, 1);
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext unused, final Result result) {
+        pattern = request.argumentBytes(1);
+        return result.blocking(this);
+    }
+
+    @Override
+    public Command command() {
+        return Command.KEYS;
+    }
+
+    @Override
+    public int bytes() {
+        return cursor == 0 ? 0 : names.bytes();
+    }
+
+    @Override
+    public Result poll(final Result result) {
+        final LogView log = context.log();
+        if (cursor == 0
+                || seenIndex < log.baseIndex()
+                || seenIndex > log.lastIndex()
+                || log.termAt(seenIndex) != seenTerm) {
+            names = new ReplyPlan(context);
+            count = 0;
+            cursor = 0;
+        }
+        seenIndex = log.lastIndex();
+        seenTerm = log.termAt(seenIndex);
+        final List<byte[]> page = new ArrayList<>();
+        cursor = ScanCommand.page(cursor, Long.MAX_VALUE, pattern, page, context.streams());
+        page.forEach(names.replies::bulk);
+        count += page.size();
+        if (names.isOverfull() || (cursor != 0 && context.node().readMemory().freeBytes() < 0)) {
+            cursor = 0;
+            return result.error("OOM all replies in progress may take "
+                    + context.node().limits().readBytes() / RequestLimits.MIB + " MiB; use SCAN");
+        }
+        if (cursor != 0) {
+            return result.outcome(Outcome.YIELD);
+        }
+        final ReplyPlan plan = new ReplyPlan(context);
+        plan.replies.arrayHeader(count);
+        return result.plan(plan.addAll(names));
+    }
+}
