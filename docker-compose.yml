@@ -13,6 +13,7 @@ x-node: &node
 x-environment: &environment
   # Peers know a node by its service's name, clients by the port published below.
   QUORUMLOG_CLUSTER: "1=node1:5500/localhost:6500,2=node2:5500/localhost:6501,3=node3:5500/localhost:6502"
+  QUORUMLOG_INITIAL_COMPACTION: auto
 
 services:
   node1:

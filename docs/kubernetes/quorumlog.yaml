@@ -60,6 +60,8 @@ spec:
         - name: quorumlog
           image: registry.example.com/quorumlog:0.4.0
           env:
+            - name: QUORUMLOG_INITIAL_COMPACTION
+              value: auto
             - name: QUORUMLOG_NODE_ID
               valueFrom:
                 fieldRef:

@@ -17,6 +17,8 @@ interface AnsweringMember {
     /** Entries below this index are trimmed; 0 from nodes that can't trim. */
     first: number;
     uptimeMs: number;
+    liveBytes: number;
+    reclaimableBytes: number;
     blank: boolean;
 }
 

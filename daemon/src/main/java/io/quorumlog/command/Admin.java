@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
@@ -25,6 +26,9 @@ public interface Admin {
      * @return index of that entry, {@link Consensus#NOT_LEADER} or {@link Consensus#NOT_NOW}
      */
     long raiseLevel(int level);
+
+    /** Like {@link #raiseLevel}, for the compaction mode. */
+    long setCompaction(Compaction mode);
 
     /**
      * Timestamp of the first client entry there is; {@link NodeStatus#UNKNOWN} if there is none, or it can't be read. May

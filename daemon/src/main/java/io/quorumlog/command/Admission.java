@@ -4,7 +4,6 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.status.LevelMessages;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
  * request is answered, or must wait.
  */
 public final class Admission {
-    /** Long enough for retention to find the oldest live message and to delete files. */
-    private static final long DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
 
     private Admission() {}
 
@@ -98,23 +95,27 @@ public final class Admission {
                 && !context.writers().isReady()) {
             return Outcome.POLL;
         }
-        if (level < Level.STREAMS) {
-            return null;
-        }
-        if (!context.streams().isReady() || awaitsRoom(command, context)) {
+        if ((level >= Level.STREAMS && !context.streams().isReady()) || awaitsRoom(command, context)) {
             return Outcome.POLL;
+        }
+        final String diskError = diskError(command, context);
+        if (diskError != null) {
+            return context.fail(diskError);
         }
         return command.is(CommandFlag.SEARCHES) && !context.streams().work().mayStart() ? Outcome.YIELD : null;
     }
 
     /** Whether the command needs space in the table or on a disk that may soon be freed. */
     public static boolean awaitsRoom(final Command command, final CommandContext context) {
-        if (command.is(CommandFlag.GROWS_GROUP) && context.streams().awaitsPruning()) {
-            return true;
-        }
-        final long fullNs =
-                command.is(CommandFlag.NEEDS_DISK_SPACE) ? context.consensus().diskFullForNs() : -1;
-        return fullNs >= 0 && fullNs < DISK_WAIT_NS;
+        return context.consensus().awaitsDisk(DiskUse.of(command))
+                || (command.is(CommandFlag.GROWS_GROUP) && context.streams().awaitsPruning());
+    }
+
+    /** A request that may repeat an earlier one must still get that one's result, so its handler asks the disk itself. */
+    public static @Nullable String diskError(final Command command, final CommandContext context) {
+        final boolean mayRepeat =
+                command == Command.XADD || command.level() == Level.WRITERS || command == Command.MULTI;
+        return mayRepeat ? null : context.consensus().diskError(DiskUse.of(command), 0);
     }
 
     private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {

@@ -19,8 +19,12 @@ public interface Consensus {
      */
     long append(DirectBuffer payload, int offset, int length);
 
-    /** How long a disk has been too full for new messages of streams; negative if none is. */
-    long diskFullForNs();
+    /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
+    boolean awaitsDisk(DiskUse use);
+
+    /** The error if the disks have no room for such a write, with this many bytes beyond the usual; otherwise null. */
+    @Nullable
+    String diskError(DiskUse use, int bytes);
 
     /** Why this leader can't replicate an atomic batch that exceeds one frame; null if it can. */
     @Nullable

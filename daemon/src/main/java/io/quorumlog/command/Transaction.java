@@ -172,7 +172,9 @@ public final class Transaction {
     private @Nullable String violation(final long newWriter, final long seq, final int length) {
         final String limit = exceeded(limits, appends + commands + 1, payloadBytes + commandBytes + length);
         if (limit != null) {
-            return node.limits().equals(RequestLimits.SMALL) ? limit + "; larger ones need 512 MiB of memory" : limit;
+            return node.limits().equals(RequestLimits.SMALL)
+                    ? limit + "; larger ones need more memory: 512 MiB with the default -Xmx and table-bytes"
+                    : limit;
         }
         if (newWriter != 0 && writer != 0 && (newWriter != writer || seq <= lastSeq)) {
             return "a transaction may have only one writer, and its sequence numbers must rise; nothing was appended";

@@ -16,6 +16,9 @@ public interface DiskSpace {
     /** Whether the disk is full and the log is using the space reserved for that case. */
     boolean isUsingReserve();
 
+    /** Lets the log use its reserve from now on, because commands can free space. */
+    default void allowReserve() {}
+
     /** Whether the disk cannot take the log's next preallocations. */
     default boolean isAboutToFill() {
         return isUsingReserve();

@@ -239,7 +239,7 @@ public final class EntryIndex {
     }
 
     /** Returns the last file whose range starts at or below the index, which skips files without live entries. */
-    private int fileOf(final long index) {
+    int fileOf(final long index) {
         if (firstIndexes[files - 1] <= index) {
             return oldestFile + files - 1;
         }

@@ -7,6 +7,7 @@ public final class LogFiles {
     private int oldest;
     private int count;
     private long[] bytes = new long[16];
+    private long[] starts = new long[16];
     private long[] lastTimestamps = new long[16];
     private int[] stateOffsets = new int[16];
 
@@ -19,6 +20,7 @@ public final class LogFiles {
     void begin(final int file, final long bytesBefore, final long timestampBefore) {
         if (count == bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * count);
+            starts = Arrays.copyOf(starts, 2 * count);
             lastTimestamps = Arrays.copyOf(lastTimestamps, 2 * count);
             stateOffsets = Arrays.copyOf(stateOffsets, 2 * count);
         }
@@ -28,6 +30,7 @@ public final class LogFiles {
             bytes[count - 1] = bytesBefore;
             lastTimestamps[count - 1] = timestampBefore;
         }
+        starts[count] = count == 0 ? 0 : starts[count - 1] + bytesBefore;
         bytes[count] = 0;
         lastTimestamps[count] = Long.MAX_VALUE;
         stateOffsets[count++] = 0;
@@ -46,6 +49,7 @@ public final class LogFiles {
         final int dropped = file - oldest;
         count -= dropped;
         System.arraycopy(bytes, dropped, bytes, 0, count);
+        System.arraycopy(starts, dropped, starts, 0, count);
         System.arraycopy(lastTimestamps, dropped, lastTimestamps, 0, count);
         System.arraycopy(stateOffsets, dropped, stateOffsets, 0, count);
         oldest = file;
@@ -57,6 +61,11 @@ public final class LogFiles {
 
     public int newest() {
         return oldest + count - 1;
+    }
+
+    /** The total size of the files before it, including those that were deleted while this log was open. */
+    long start(final int file) {
+        return starts[file - oldest];
     }
 
     /** Size of a closed file. */

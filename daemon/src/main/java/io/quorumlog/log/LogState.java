@@ -7,6 +7,7 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.TermIndex;
 import io.quorumlog.state.CheckpointStart;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.CompactionState;
 import io.quorumlog.state.FeatureLevel;
 import io.quorumlog.state.FileStateRecord;
 import io.quorumlog.state.NeededFrom;
@@ -254,6 +255,10 @@ public final class LogState {
 
     public CheckpointStart checkpoint() {
         return machine.checkpoint();
+    }
+
+    CompactionState compaction() {
+        return machine.compaction();
     }
 
     public NeededFrom neededFrom() {

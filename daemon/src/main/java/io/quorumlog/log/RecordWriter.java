@@ -70,6 +70,7 @@ final class RecordWriter {
     Runnable onProgress = () -> {};
 
     private int bytesUntilProgress;
+    private int lastLength;
     private long bytesSinceMark;
     private long markedBefore;
     /** Whether a record other than a mark was written since the last mark. */
@@ -174,6 +175,11 @@ final class RecordWriter {
 
     private static int withOverhead(final int recordBytes) {
         return recordBytes + recordBytes / BATCH_OVERHEAD_SHARE;
+    }
+
+    /** About the size of the current file. */
+    long fileBytes() {
+        return RecordStream.offset(lastPosition) + lastLength;
     }
 
     boolean isInBatch() {
@@ -483,6 +489,7 @@ final class RecordWriter {
 
     private void onAppended(final long position, final int length) {
         lastPosition = position;
+        lastLength = length;
         bytesSinceMark += length;
         evidence.onAppended(stream.lastSeq(), position + length);
     }

@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Membership;
 
@@ -17,6 +18,7 @@ public final class RecoveredLog {
 
     private LogState state;
     private final int oldestFile;
+    private final boolean mayHaveStreams;
     private final int newestFile;
     private final long lastPosition;
     private final long end;
@@ -42,6 +44,7 @@ public final class RecoveredLog {
             final boolean areIndexesRight,
             final RecoveryReport report) {
         this.state = state;
+        mayHaveStreams = state.hasTable() && state.level().newest() >= Level.STREAMS;
         oldestFile = state.entries().isEmpty() ? NO_FILE : state.entries().oldestFile();
         newestFile = state.entries().isEmpty() ? NO_FILE : state.entries().newestFile();
         this.lastPosition = lastPosition;
@@ -189,5 +192,9 @@ public final class RecoveredLog {
     /** Whether the last retained record is a mark that was written when everything before it was flushed. */
     boolean isMarked() {
         return marked;
+    }
+
+    public boolean mayHaveStreams() {
+        return mayHaveStreams;
     }
 }

@@ -8,6 +8,7 @@ import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RaftLog;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.state.FileStateRecord;
 import org.agrona.DirectBuffer;
 
@@ -35,6 +36,8 @@ public final class ReplicaLog implements RaftLog {
     private final RecordWriter writer;
     private final LogReader reader;
     private final RollPolicy rolls;
+    private final LogOffsets offsets;
+    private long maxFileBytes = Long.MAX_VALUE;
     private final EntryCursor readable = new EntryCursor(1);
     private LogListener listener = new LogListener() {};
     /** Files before this one have been deleted or are scheduled for deletion. */
@@ -56,6 +59,7 @@ public final class ReplicaLog implements RaftLog {
         writer = new RecordWriter(stream, recovered, state, identity);
         reader = new LogReader(stream, state);
         rolls = new RollPolicy(state);
+        offsets = new LogOffsets(stream, state, writer);
         oldestOnDisk = state.files().oldest();
         if (state.hasLostEntries() || state.isCopy()) {
             writer.mark();
@@ -135,7 +139,35 @@ public final class ReplicaLog implements RaftLog {
 
     @Override
     public void reserveBatch(final int recordBytes) {
+        // A file can become the log's first one only if all entries before it are committed while it is open.
+        if (writer.fileBytes() >= maxFileBytes
+                && state.commitIndex() >= state.entries().newestFirstIndex()) {
+            writer.rollEarly();
+        }
         writer.reserveBatch(recordBytes);
+    }
+
+    /** Lets the next atomic batch start a new file once the current one has this size. */
+    public void limitFileBytes(final long bytes) {
+        maxFileBytes = bytes;
+    }
+
+    /** Starts a new file if the current one holds this committed index. */
+    public void closeFileOf(final long index) {
+        if (index >= state.entries().newestFirstIndex() && index <= state.commitIndex()) {
+            writer.rollEarly();
+        }
+    }
+
+    public LogOffsets offsets() {
+        return offsets;
+    }
+
+    /** The committed compaction mode, or {@code OFF} while a change is not committed. */
+    public Compaction compaction() {
+        return state.compaction().value() == state.compaction().newest()
+                ? state.compaction().mode()
+                : Compaction.OFF;
     }
 
     /** Whether an atomic batch with records of this total size fits in the current file. */

@@ -149,6 +149,16 @@ public final class MetricsText {
         single("commit_index", GAUGE, "Highest index that this node knows to be committed.", status.commitIndex());
         single("last_client_index", GAUGE, "Index of the last committed client entry.", status.lastClientIndex());
         single("log_bytes", GAUGE, "Size of the log.", status.logBytes());
+        single(
+                "live_bytes",
+                GAUGE,
+                "Estimated part of the log that is still needed.",
+                status.space().liveBytes());
+        single(
+                "reclaimable_bytes",
+                GAUGE,
+                "Estimated part of the log that is garbage.",
+                status.space().reclaimableBytes());
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {

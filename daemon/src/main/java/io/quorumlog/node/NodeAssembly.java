@@ -74,6 +74,7 @@ final class NodeAssembly {
                         flushThread,
                         opened.disk(),
                         tableMemory,
+                        config.initialCompaction(),
                         onDiskFull,
                         onRemoved,
                         new PeersFile(config.dataDir()),

@@ -15,6 +15,7 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.KnownPeers;
 import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.table.TableLimits;
@@ -31,6 +32,7 @@ record NodeEnvironment(
         FlushThread flushThread,
         DiskSpace diskSpace,
         TableMemory tableMemory,
+        Compaction initialCompaction,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,

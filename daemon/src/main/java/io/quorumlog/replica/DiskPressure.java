@@ -80,12 +80,6 @@ final class DiskPressure {
                 || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
     }
 
-    /** Whether the space that is left must be kept for checkpoints, and for commands that remove messages. */
-    boolean isTooFullForCopies() {
-        return disk.isUsingReserve()
-                || disk.freeBytes() < Math.min(LAST_MOMENT_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE) / 4;
-    }
-
     /** Whether not even the deletion of the whole log would leave this much free. */
     boolean isUnreachable(final long freeBytes) {
         return freeBytes > 0
@@ -177,14 +171,6 @@ final class DiskPressure {
             }
         }
         return isNearlyFull();
-    }
-
-    /** Whether new messages could fill a disk, after which no command could remove the ones that keep its files. */
-    boolean isFullForStreams() {
-        // Retention must get the chance to free space first.
-        final long least =
-                Math.min(LAST_MOMENT_BYTES, limits.freeBytes() > 0 ? limits.freeBytes() / 2 : Long.MAX_VALUE);
-        return isNearlyFull() && disk.freeBytes() < least || isAnyNearlyFull() && log.isKeptForStreams();
     }
 
     /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */

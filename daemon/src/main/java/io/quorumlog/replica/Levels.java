@@ -11,6 +11,7 @@ import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.state.ClusterIdentity;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -41,7 +42,7 @@ final class Levels {
 
     private final UnsafeBuffer identity;
     private final UnsafeBuffer identityBytes = new UnsafeBuffer(new byte[ClusterIdentity.MAX_LENGTH]);
-    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES]);
+    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES + 1]);
 
     /** @param identity becomes the first entry of a cluster that this member would found now */
     Levels(
@@ -126,7 +127,12 @@ final class Levels {
         final int length = new ClusterIdentity(
                         config.newClusterIdHigh(), config.newClusterIdLow(), config.membership(), level)
                 .encode(identityBytes, 0);
-        identity.wrap(identityBytes, 0, length);
+        identityBytes.putByte(length, peers.initialCompaction().code());
+        identity.wrap(identityBytes, 0, length + (setsInitialCompaction(level) ? 1 : 0));
+    }
+
+    private boolean setsInitialCompaction(final int level) {
+        return level >= Level.VERSION_0_4 && peers.initialCompaction() != Compaction.OFF;
     }
 
     private boolean areAllConnected() {
@@ -196,7 +202,18 @@ final class Levels {
      * @return its index, or {@link Raft#NOT_ACCEPTED}
      */
     long raise(final Raft raft, final int level) {
+        // A cluster that was bootstrapped while a member was missing has had no streams yet.
+        if (setsInitialCompaction(level) && peers.isNewCluster() && log.nextLevel() < Level.STREAMS) {
+            return setCompaction(raft, level, peers.initialCompaction());
+        }
         payload.putShort(0, (short) level, LITTLE_ENDIAN);
         return raft.proposeControl(RecordKind.LEVEL, payload, 0, Short.BYTES);
+    }
+
+    /** Like {@link #raise}, with a compaction mode. */
+    long setCompaction(final Raft raft, final int level, final Compaction mode) {
+        payload.putShort(0, (short) level, LITTLE_ENDIAN);
+        payload.putByte(Short.BYTES, mode.code());
+        return raft.proposeControl(RecordKind.LEVEL, payload, 0, payload.capacity());
     }
 }

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.state.Compaction;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -97,6 +98,10 @@ final class PeerSettings {
 
     PeerDirectory directory() {
         return directory;
+    }
+
+    Compaction initialCompaction() {
+        return surroundings.initialCompaction();
     }
 
     boolean isNewCluster() {

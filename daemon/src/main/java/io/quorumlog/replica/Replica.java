@@ -31,6 +31,7 @@ import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.LogSamples;
 import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.BackgroundTask;
@@ -145,7 +146,7 @@ public final class Replica implements ReplicaPort {
         trace = traceOutput == null
                 ? new CoreTrace(log)
                 : new ActionTrace(config.memberId(), config.membership(), log, traceOutput);
-        capacity = new MemberCapacity(config.memberId(), log, surroundings.tableLimits(), directory);
+        capacity = new MemberCapacity(config.memberId(), log, surroundings, directory);
         entrySender = new EntrySender(log.reader(), transport, surroundings, limits);
         raft = new Raft(
                 raftConfig,
@@ -184,16 +185,20 @@ public final class Replica implements ReplicaPort {
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
         final StreamSweeper sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
-        final DiskPressure disks = retention.disks();
-        final Cleaner cleaner = new Cleaner(
-                raft, log, table, proposer, streams, sweeper, disks::isAnyNearlyFull, disks::isTooFullForCopies);
+        final Cleaner cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper);
+        final LogSamples samples = new LogSamples(log, table, proposer, streams);
+        final CleaningPolicy cleaning =
+                new CleaningPolicy(raft, log, streams, samples, cleaner, retention, capacity, nowNs);
+        final DiskAdmission disks =
+                new DiskAdmission(log, samples, cleaning, capacity, surroundings::onRetentionWarning, nowNs);
+        retention.withStreams(samples::copiedBytes, () -> capacity.hasStreams() && !capacity.haveOthersRoom());
         final Checkpointer checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, sweeper::oldestLiveIndex);
 
         freshReads = new FreshReads(config, raft, trace, levels, transport);
         final Writers writers = new Writers(log, table, proposer, config.newClusterIdHigh() ^ nowNs);
         consensus = new ReplicaConsensus(
-                config, log, raft, trace, surroundings, retention, capacity, proposer, freshReads, directory);
+                config, log, raft, trace, surroundings, disks, capacity, proposer, freshReads, directory);
         consensus.time(nowNs);
         admin = new ReplicaAdmin(
                 config.memberId(),
@@ -206,6 +211,7 @@ public final class Replica implements ReplicaPort {
                 status,
                 proposer,
                 streams,
+                disks,
                 membershipChanges);
         sessions = new Sessions(
                 new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
@@ -228,6 +234,9 @@ public final class Replica implements ReplicaPort {
                         streams::nowMs,
                         sweeper,
                         cleaner,
+                        cleaning,
+                        disks,
+                        capacity,
                         checkpointer,
                         retention,
                         trimmedFiles,
@@ -264,6 +273,7 @@ public final class Replica implements ReplicaPort {
 
         raft.time(now, wallClockMs);
         consensus.time(now);
+        capacity.update(raft, streams, retention.limits().freeBytes());
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
         sessions.setPolicy(surroundings.accessPolicy());
     }

@@ -7,6 +7,7 @@ import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
@@ -28,6 +29,7 @@ record ReplicaAdmin(
         ReplicaStatus report,
         Proposer proposer,
         Streams streams,
+        DiskAdmission disks,
         MembershipChanges changes)
         implements Admin {
     @Override
@@ -40,6 +42,12 @@ record ReplicaAdmin(
     public long raiseLevel(final int level) {
         proposer.endBatch();
         return consensus.answerOf(levels.raise(raft, level));
+    }
+
+    @Override
+    public long setCompaction(final Compaction mode) {
+        proposer.endBatch();
+        return consensus.answerOf(levels.setCompaction(raft, consensus.level(), mode));
     }
 
     @Override
@@ -67,7 +75,7 @@ record ReplicaAdmin(
 
     @Override
     public NodeStatus status() {
-        return report.of(consensus, streams);
+        return report.of(consensus, streams, disks.space());
     }
 
     @Override

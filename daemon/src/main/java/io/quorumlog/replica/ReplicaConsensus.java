@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.Consensus;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
@@ -23,7 +24,7 @@ final class ReplicaConsensus implements Consensus {
     private final Raft raft;
     private final CoreTrace trace;
     private final ReplicaEnvironment surroundings;
-    private final Retention retention;
+    private final DiskAdmission disks;
     private final MemberCapacity capacity;
     private final Proposer proposer;
     private final FreshReads freshReads;
@@ -36,7 +37,7 @@ final class ReplicaConsensus implements Consensus {
             final Raft raft,
             final CoreTrace trace,
             final ReplicaEnvironment surroundings,
-            final Retention retention,
+            final DiskAdmission disks,
             final MemberCapacity capacity,
             final Proposer proposer,
             final FreshReads freshReads,
@@ -46,7 +47,7 @@ final class ReplicaConsensus implements Consensus {
         this.raft = raft;
         this.trace = trace;
         this.surroundings = surroundings;
-        this.retention = retention;
+        this.disks = disks;
         this.capacity = capacity;
         this.proposer = proposer;
         this.freshReads = freshReads;
@@ -63,8 +64,13 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public long diskFullForNs() {
-        return retention.diskFullForNs(nowNs);
+    public boolean awaitsDisk(final DiskUse use) {
+        return capacity.isTight() && disks.mustWait(use, nowNs);
+    }
+
+    @Override
+    public @Nullable String diskError(final DiskUse use, final int bytes) {
+        return capacity.isTight() || bytes > 0 ? disks.refusal(use, bytes) : null;
     }
 
     @Override

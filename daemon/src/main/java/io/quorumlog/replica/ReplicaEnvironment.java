@@ -4,6 +4,7 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
 
@@ -78,6 +79,11 @@ public interface ReplicaEnvironment {
 
     /** Called when a leader has dropped rows without data from a group, because the table is filling. */
     default void onGroupPruned(final String report) {}
+
+    /** The mode of a cluster that this member bootstraps. */
+    default Compaction initialCompaction() {
+        return Compaction.OFF;
+    }
 
     default TableLimits tableLimits() {
         return TableLimits.DEFAULT;

@@ -70,7 +70,7 @@ final class ReplicaStatus {
     }
 
     /** @param node the same member, as its clients see it */
-    NodeStatus of(final Consensus node, final Streams streams) {
+    NodeStatus of(final Consensus node, final Streams streams, final NodeStatus.Space space) {
         final int leader = directory.members().contains(raft.leaderId()) ? raft.leaderId() : Raft.NONE;
         final long nowNs = node.nowNs();
         return new NodeStatus(
@@ -95,6 +95,7 @@ final class ReplicaStatus {
                 log.bytes(),
                 retained(nowNs),
                 table(streams),
+                space,
                 surroundings.clientConnections(),
                 sessions.appendsTotal(),
                 sessions.readsTotal(),
@@ -165,8 +166,8 @@ final class ReplicaStatus {
 
     private static NodeStatus.Table table(final Streams streams) {
         return streams.isLoaded()
-                ? new NodeStatus.Table(streams.count(), streams.tableBytes(), streams.maxTableBytes())
-                : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.maxTableBytes());
+                ? new NodeStatus.Table(streams.count(), streams.tableBytes(), streams.ownTableBytes())
+                : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.ownTableBytes());
     }
 
     private String keptFor(final long nowNs) {

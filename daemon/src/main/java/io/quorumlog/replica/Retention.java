@@ -11,6 +11,8 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -45,17 +47,15 @@ final class Retention {
 
     private Retained limits = Retained.ALL;
     private boolean isWaiting;
-    private boolean hasUrgentTrim;
+    private long commandedBefore;
+    private LongSupplier copiedBytes = () -> 0;
+    private BooleanSupplier mayStayFull = () -> false;
     private long nextCheckNs;
     private long cleanedFirstIndex;
     private long unreadableBefore;
     private long cleanupNs;
     private long fullDiskDeadlineNs;
     private long watchedFirstIndex;
-    private boolean isFullForStreams;
-    private long hadSpaceNs;
-    private boolean isMessageBlocked;
-    private boolean hasExpired;
 
     Retention(
             final ReplicaConfig config,
@@ -96,23 +96,32 @@ final class Retention {
         return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
     }
 
-    /** Whether a user or a low disk has asked for the deletion of files since the last call. */
-    boolean takeUrgency() {
-        final boolean wasAsked = hasUrgentTrim;
-        hasUrgentTrim = false;
-        // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
-        return wasAsked || !peers.mostGenerous().isLimited() || disks.isAnyNearlyFull() || disks.isBelowFreeBytes();
+    /**
+     * @param copied what the cleaner has written to the untrimmed log
+     * @param staysWhenFull whether a command can free this member's full disk, and no other member could do its job
+     */
+    void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull) {
+        copiedBytes = copied;
+        mayStayFull = staysWhenFull;
     }
 
-    /**
-     * Whether the disk has held up an XADD since the last call, and entries have expired since the last such result. Only
-     * expiry trims the files of live messages without a write that pays for their copies.
-     */
-    boolean takeBlockageByExpiry() {
-        final boolean isBlocked = isMessageBlocked && hasExpired;
-        isMessageBlocked = false;
-        hasExpired &= !isBlocked;
-        return isBlocked;
+    /** The index of the last TRIM command that this member has accepted. */
+    long commandedBefore() {
+        return commandedBefore;
+    }
+
+    /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
+    boolean mustErase() {
+        // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
+        return !peers.mostGenerous().isLimited()
+                || commandedBefore > log.releasedBefore()
+                || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
+                || log.hasTrimmedEntries();
+    }
+
+    /** Trims up to an index that no plain entry precedes. Returns false if Raft accepts nothing now. */
+    boolean compact(final Raft raft, final long firstIndex) {
+        return propose(raft, firstIndex) != Raft.NOT_ACCEPTED;
     }
 
     /** Whether streams may expire by this time. */
@@ -124,12 +133,6 @@ final class Retention {
     boolean isSpaceUrgent() {
         return disks.isAnyNearlyFull()
                 && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
-    }
-
-    /** See {@link io.quorumlog.command.Consensus#diskFullForNs}. To be asked only for an XADD. */
-    long diskFullForNs(final long nowNs) {
-        isMessageBlocked |= isFullForStreams;
-        return isFullForStreams ? nowNs - hadSpaceNs : -1;
     }
 
     /** When {@link #onIteration} is due at the latest, however long the heartbeat interval is. */
@@ -156,8 +159,7 @@ final class Retention {
         }
         updateLimits(nowNs);
         watchFullDisk(raft, nowNs);
-        hadSpaceNs = isFullForStreams ? hadSpaceNs : nowNs;
-        isFullForStreams = disks.isFullForStreams();
+
         if (log.level() >= Level.RETENTION) {
             prepareFiles(wallMs);
             if (raft.role() == RoleKind.LEADER) {
@@ -184,7 +186,11 @@ final class Retention {
         final boolean isTrimming =
                 log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || expiry.hasBacklog());
         watchedFirstIndex = log.firstIndex();
-        if (isTrimming || disk.isDeleting() || !disk.isUsingReserve() || raft.leaderId() == Raft.NONE) {
+        if (isTrimming
+                || disk.isDeleting()
+                || !disk.isUsingReserve()
+                || raft.leaderId() == Raft.NONE
+                || mayStayFull.getAsBoolean()) {
             fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
         } else if (nowNs >= fullDiskDeadlineNs) {
             fullDiskDeadlineNs = Long.MAX_VALUE;
@@ -208,7 +214,7 @@ final class Retention {
 
     private void applyLimits(final Raft raft, final long nowNs) {
         if (limits.bytes() > 0) {
-            final long first = log.firstIndexWithin(limits.bytes());
+            final long first = firstIndexWithinLimit(raft);
             if (isNew(raft, first)) {
                 trim(raft, first, TrimCause.RETAIN_BYTES, peers.memberThatSets(Retained::bytes));
             }
@@ -229,6 +235,13 @@ final class Retention {
                         lowOnSpace != 0 ? lowOnSpace : overLimit);
             }
         }
+    }
+
+    /** Copies must not push plain entries out of the log. */
+    private long firstIndexWithinLimit(final Raft raft) {
+        final long first = log.firstIndexWithin(limits.bytes());
+        final boolean mayDeletePlain = isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex();
+        return mayDeletePlain ? log.firstIndexWithin(limits.bytes() + copiedBytes.getAsLong()) : first;
     }
 
     private boolean isNew(final Raft raft, final long first) {
@@ -273,8 +286,7 @@ final class Retention {
         final long index = propose(raft, first);
         if (index != Raft.NOT_ACCEPTED) {
             history.onProposed(first, cause, member);
-            hasUrgentTrim |= cause == TrimCause.COMMAND || cause == TrimCause.RETAIN_FREE_BYTES;
-            hasExpired |= cause == TrimCause.RETAIN_MS;
+            commandedBefore = cause == TrimCause.COMMAND ? first : commandedBefore;
         }
         return index;
     }

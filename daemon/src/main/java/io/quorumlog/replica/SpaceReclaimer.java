@@ -17,6 +17,9 @@ record SpaceReclaimer(
         LongSupplier wallMs,
         StreamSweeper sweeper,
         Cleaner cleaner,
+        CleaningPolicy cleaning,
+        DiskAdmission admission,
+        MemberCapacity capacity,
         Checkpointer checkpointer,
         Retention retention,
         TrimmedFiles trimmedFiles,
@@ -25,26 +28,25 @@ record SpaceReclaimer(
     @Override
     public void onIteration(final long nowNs) {
         sweeper.onIteration(nowNs);
-        cleaner.onIteration(nowNs);
+        cleaning.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs.getAsLong())) {
-            trimmedFiles.onIteration(raft, sessions, nowNs);
+            trimmedFiles.onIteration(raft, sessions, capacity, nowNs);
             warnings.onIteration(nowNs);
-            if (retention.disks().isAnyNearlyFull()) {
+            cleaning.plan(nowNs);
+            admission.onCheck(nowNs);
+            if (retention.disks().isAnyNearlyFull() || (capacity.hasStreams() && capacity.lowMember() != null)) {
                 checkpointer.hurry();
             }
-            if (retention.takeUrgency()) {
-                cleaner.hurry();
-            }
-            if (retention.takeBlockageByExpiry()) {
-                cleaner.unblockClients();
-            }
+        } else if (cleaning.isBehind()) {
+            cleaning.plan(nowNs);
         }
-        cleaner.ignoreWrites();
     }
 
     @Override
     public long deadlineNs(final long nowNs) {
-        return sweeper.isBusy() || cleaner.isBusy() || checkpointer.isBusy() ? nowNs : retention.deadlineNs();
+        return sweeper.isBusy() || cleaner.isBusy() || cleaning.isBehind() || checkpointer.isBusy()
+                ? nowNs
+                : retention.deadlineNs();
     }
 }

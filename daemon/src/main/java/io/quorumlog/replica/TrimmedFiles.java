@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -61,7 +62,7 @@ final class TrimmedFiles {
         return keptFor;
     }
 
-    void onIteration(final Raft raft, final Sessions sessions, final long nowNs) {
+    void onIteration(final Raft raft, final Sessions sessions, final MemberCapacity capacity, final long nowNs) {
         if (!log.isKeptForStreams() && !log.hasFileToDelete()) {
             streamsSinceNs = NOT_WAITING;
         } else if (streamsSinceNs == NOT_WAITING && log.isKeptForStreams()) {
@@ -73,10 +74,15 @@ final class TrimmedFiles {
             return;
         }
         final long read = sessions.lowestIndexBeingWritten();
-        final boolean isLowOnSpace = disks.isNearlyFull() || disks.isBelowFreeBytes();
+        final boolean isLowOnSpace = (capacity.hasStreams() && capacity.room(DiskUse.MESSAGES) < 0)
+                || disks.isNearlyFull()
+                || disks.isBelowFreeBytes();
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
         final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
-        final int near = raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace ? nearMember(raft, nowNs) : 0;
+        final int near =
+                raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex() == Long.MAX_VALUE
+                        ? nearMember(raft, nowNs)
+                        : 0;
         final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
         log.dropTrimmed(needed);
         final long deletableBefore = log.releasedBefore();

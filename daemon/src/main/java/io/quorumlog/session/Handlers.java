@@ -120,7 +120,7 @@ final class Handlers {
             case WATCH -> new KeyCommands.Watch();
             case UNWATCH -> KeyCommands::unwatch;
             case WAIT, WAITAOF -> new WaitCommand(connection.consensus().flushedIndex() >= 0);
-            case TRIM, LEVEL -> new ControlCommands();
+            case TRIM, LEVEL, COMPACTION -> new ControlCommands();
             case TRANSFER -> new TransferCommand.Start();
             case ADD, REMOVE, REPLACE -> new MembershipCommand();
             case PING, ECHO -> ConnectionCommands::ping;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * All little-endian. {@code level} is that of the cluster from its first entry on. It is left out at the first level;
- * where it is there, it is also the record's version. Allocates, because a cluster needs it only once in its life.
+ * where it is there, it is also the record's version. A {@link CompactionState} may follow.
+ * Allocates, because a cluster needs it only once in its life.
  *
  * @param high upper half of the id; never 0 together with {@code low}
  */
@@ -35,7 +36,7 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
     static final int IDS_OFFSET = COUNT_OFFSET + SIZE_OF_SHORT;
 
     /** Bytes of the longest payload. */
-    public static final int MAX_LENGTH = IDS_OFFSET + (Handshake.MAX_MEMBERS + 1) * SIZE_OF_SHORT;
+    public static final int MAX_LENGTH = IDS_OFFSET + (Handshake.MAX_MEMBERS + 1) * SIZE_OF_SHORT + 1;
 
     /** The identity of a cluster of the first level. */
     public ClusterIdentity(final long high, final long low, final Membership membership) {
@@ -79,12 +80,13 @@ public record ClusterIdentity(long high, long low, Membership membership, int le
         final long low = source.getLong(offset + LOW_OFFSET, LITTLE_ENDIAN);
         final int count = Short.toUnsignedInt(source.getShort(offset + COUNT_OFFSET, LITTLE_ENDIAN));
         final int end = IDS_OFFSET + count * SIZE_OF_SHORT;
-        if ((high | low) == 0 || (length != end && length != end + SIZE_OF_SHORT)) {
+        if ((high | low) == 0
+                || (length != end && length != end + SIZE_OF_SHORT && length != end + SIZE_OF_SHORT + 1)) {
             return null;
         }
         final int level =
                 length == end ? Level.FIRST : Short.toUnsignedInt(source.getShort(offset + end, LITTLE_ENDIAN));
-        return length > end && level == Level.FIRST
+        return (length > end && level == Level.FIRST) || (length > end + SIZE_OF_SHORT && level < Level.VERSION_0_4)
                 ? null
                 : new ClusterIdentity(high, low, decodeMembers(source, offset + IDS_OFFSET, count), level);
     }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * (2 B), two zeros, its length (4 B), and its bytes; {@code count} tells how many there are. Section 1 holds the
  * founders' ids (2 B each). Section 2 holds the start of the table's last checkpoint (8 B), and section 3 the index (8 B)
  * and payload of the last {@code MEMBERS} entry, if they exist. Section 4 holds {@link NeededFrom} (8 B) if it differs
- * from section 2. Readers skip unknown sections.
+ * from section 2. Section 5 holds the
+ * {@link CompactionState} (8 B) if it was ever set. Readers skip unknown sections.
  */
 public final class FileStateRecord {
     static final int CLUSTER_ID_HIGH_OFFSET = LogRecord.HEADER_LENGTH;
@@ -51,12 +52,13 @@ public final class FileStateRecord {
     static final int CHECKPOINT_SECTION = 2;
     static final int MEMBERSHIP_SECTION = 3;
     static final int NEEDED_FROM_SECTION = 4;
+    static final int COMPACTION_SECTION = 5;
 
     /** Bytes of the longest record that this program writes. */
     public static final int MAX_LENGTH = SECTIONS_OFFSET
-            + 4 * SECTION_HEADER_LENGTH
+            + 5 * SECTION_HEADER_LENGTH
             + Handshake.MAX_MEMBERS * SIZE_OF_SHORT
-            + 3 * SIZE_OF_LONG
+            + 4 * SIZE_OF_LONG
             + MembersEntry.MAX_LENGTH;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -64,6 +66,7 @@ public final class FileStateRecord {
     private int membersLength;
     private long checkpointStart;
     private long neededFrom;
+    private long compaction;
     private @Nullable Membership membership;
 
     /** Wraps a complete record whose checksum has been verified. */
@@ -72,6 +75,7 @@ public final class FileStateRecord {
         membersOffset = 0;
         checkpointStart = 0;
         neededFrom = 0;
+        compaction = 0;
         membership = null;
         return this;
     }
@@ -99,6 +103,8 @@ public final class FileStateRecord {
                     return false;
                 }
                 checkpointStart = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
+            } else if (buffer.getShort(at, LITTLE_ENDIAN) == COMPACTION_SECTION && sectionLength == SIZE_OF_LONG) {
+                compaction = buffer.getLong(at + SECTION_HEADER_LENGTH, LITTLE_ENDIAN);
             } else if (buffer.getShort(at, LITTLE_ENDIAN) == NEEDED_FROM_SECTION) {
                 if (sectionLength != SIZE_OF_LONG) {
                     return false;
@@ -166,6 +172,10 @@ public final class FileStateRecord {
     /** See {@link NeededFrom}. */
     public long neededFrom() {
         return neededFrom == 0 ? checkpointStart : neededFrom;
+    }
+
+    long compaction() {
+        return compaction;
     }
 
     public int level() {

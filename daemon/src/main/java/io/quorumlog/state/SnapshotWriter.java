@@ -58,6 +58,10 @@ public final class SnapshotWriter {
         neededFrom = index;
     }
 
+    void compaction(final long state) {
+        buffer.putLong(addSection(FileStateRecord.COMPACTION_SECTION, Long.BYTES), state, LITTLE_ENDIAN);
+    }
+
     void membership(final Membership membership) {
         final byte[] entry = membership.entry().encode();
         final int offset = addSection(FileStateRecord.MEMBERSHIP_SECTION, Long.BYTES + entry.length);

@@ -14,7 +14,10 @@ public final class StateMachine {
     private final CheckpointStart checkpoint = new CheckpointStart();
     private final NeededFrom neededFrom = new NeededFrom();
     private final MembershipState membership = new MembershipState();
-    private final StateComponent[] components = {cluster, level, trimPoint, checkpoint, neededFrom, membership};
+    private final CompactionState compaction = new CompactionState();
+    private final StateComponent[] components = {
+        cluster, level, trimPoint, checkpoint, neededFrom, membership, compaction
+    };
 
     /** Returns true if startup must read an entry of this kind, because the file headers do not record its effect. */
     public static boolean needsReplay(final byte kind) {
@@ -77,5 +80,9 @@ public final class StateMachine {
 
     public MembershipState membership() {
         return membership;
+    }
+
+    public CompactionState compaction() {
+        return compaction;
     }
 }

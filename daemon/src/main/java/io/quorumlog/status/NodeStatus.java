@@ -32,6 +32,7 @@ public record NodeStatus(
         long logBytes,
         Retained retained,
         Table table,
+        Space space,
         long clientConnections,
         long appendsTotal,
         long readsTotal,
@@ -110,6 +111,13 @@ public record NodeStatus(
             return streams != UNKNOWN;
         }
     }
+
+    /**
+     * An estimate of what the log's bytes are needed for.
+     *
+     * @param releasedBy the command without which the reclaimable bytes stay; empty if none is needed
+     */
+    public record Space(String compaction, long liveBytes, long reclaimableBytes, String releasedBy) {}
 
     /** The retention limits in effect; 0 where a setting deletes nothing. */
     public record Limits(long bytes, long ms, long freeBytes) {}

@@ -4,7 +4,7 @@ package io.quorumlog.store;
 public enum ReserveMode {
     /** Leaves the reserve untouched. Used by tools. */
     IGNORE,
-    /** Allocates the reserve but never uses it. Without retention, the space would only postpone the shutdown. */
+    /** Allocates the reserve but never uses it. Without retention or streams, the space would only postpone the shutdown. */
     KEEP,
     /** Uses the reserve when the disk is full, so that retention can free space. */
     USE

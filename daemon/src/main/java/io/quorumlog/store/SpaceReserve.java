@@ -22,7 +22,7 @@ public final class SpaceReserve {
 
     private final Path directory;
     private final FileSpace files;
-    private final ReserveMode mode;
+    private volatile ReserveMode mode;
     private final long unitBytes;
     private volatile long bytes;
 
@@ -36,6 +36,13 @@ public final class SpaceReserve {
                 : FileSpace.roundUp(
                         Math.min(StoreLayout.stepBytes(maxRecordBytes, 0, diskBytes), diskBytes / DISK_SHARE));
         bytes = directory.resolve(NAME).toFile().length();
+    }
+
+    /** Changes {@link ReserveMode#KEEP} to {@link ReserveMode#USE}. */
+    public void allowUse() {
+        if (mode == ReserveMode.KEEP) {
+            mode = ReserveMode.USE;
+        }
     }
 
     /** Whether a part of the reserve is in use. */

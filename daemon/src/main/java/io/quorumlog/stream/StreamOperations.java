@@ -55,7 +55,7 @@ public final class StreamOperations {
 
     /** Removes the oldest messages. */
     public boolean trim(final long count) {
-        if (!writer.reserveChange()) {
+        if (!writer.reserveDeletion(writer.changeBytes())) {
             return false;
         }
         writer.trim(count);
@@ -122,7 +122,7 @@ public final class StreamOperations {
             final DirectBuffer name = names[i];
             bytes += streams.select(name, 0, name.capacity()) ? writer.deleteBytes() : 0;
         }
-        if (bytes > 0 && !writer.reserve(bytes)) {
+        if (bytes > 0 && !writer.reserveDeletion(bytes)) {
             return NOT_ACCEPTED;
         }
         int count = 0;

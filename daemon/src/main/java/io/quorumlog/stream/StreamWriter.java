@@ -47,9 +47,6 @@ public final class StreamWriter {
     /** No stream expires before this, as far as this leader has set or seen. */
     public long nextExpiryMs;
 
-    /** How often this member has stored or deleted streams. Changes to their groups do not count. */
-    public long changes;
-
     StreamWriter(
             final ReplicaLog log,
             final Proposer proposer,
@@ -123,7 +120,12 @@ public final class StreamWriter {
         return proposer.reserve(0, 0, effectBytes);
     }
 
-    private int changeBytes() {
+    /** Like {@link #reserve}, for deleting streams or their oldest messages. */
+    public boolean reserveDeletion(final int effectBytes) {
+        return proposer.reserveDeletion(effectBytes);
+    }
+
+    int changeBytes() {
         return stream.maxEffectBytes() + StreamIndex.dropBytes(stream);
     }
 
@@ -196,13 +198,13 @@ public final class StreamWriter {
     }
 
     public void store() {
-        changes++;
+
         proposer.put(stream.buffer, stream.keyLength, stream.encodeValue());
     }
 
     /** Deletes the stream. Takes the place of {@link #store}. */
     public void delete() {
-        changes++;
+
         watches.onChange();
         idmp.deleteOfStream();
         index.drop(stream);
@@ -213,11 +215,11 @@ public final class StreamWriter {
 
     /** Deletes all streams, and needs no other step before {@link #endBatch}. Returns false if Raft accepts nothing now. */
     public boolean deleteAll() {
-        if (!reserve(
+        if (!reserveDeletion(
                 2 * (TableEntry.EFFECT_HEADER_LENGTH + 1) + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES)) {
             return false;
         }
-        changes++;
+
         watches.beforeDeleteAll();
         idmp.deleteAll();
         type.putByte(0, StreamRow.TYPE);

@@ -37,6 +37,8 @@ public final class Streams {
     private final Watches watches;
     private final IdmpRows idmp;
     private final Row row = new Row();
+    private long majorityTableBytes = Long.MAX_VALUE;
+    private int limitingMember;
     private long wallMs;
     private boolean mayExpire;
     /** The size of the table after the last pass of the {@link GroupPruner}. */
@@ -107,8 +109,22 @@ public final class Streams {
         return rows.bytes();
     }
 
+    /** This member's {@code table-bytes}, or less if a majority of the voters has less. */
     public long maxTableBytes() {
+        return Math.min(ownTableBytes(), majorityTableBytes);
+    }
+
+    public long ownTableBytes() {
         return table.limits().tableBytes();
+    }
+
+    public void limitTable(final long bytes, final int member) {
+        majorityTableBytes = bytes;
+        limitingMember = member;
+    }
+
+    public String tableLimitText() {
+        return maxTableBytes() + (majorityTableBytes < ownTableBytes() ? " of member " + limitingMember : "");
     }
 
     /** The last eighth of the table is for the streams that exist, whose rows grow with the logarithm of their length. */
@@ -159,7 +175,7 @@ public final class Streams {
     }
 
     public boolean deleteIfExpired() {
-        if (!isDue(stream.expiresAtMs) || !writer.reserve(writer.deleteBytes())) {
+        if (!isDue(stream.expiresAtMs) || !writer.reserveDeletion(writer.deleteBytes())) {
             return false;
         }
         writer.delete();

@@ -121,6 +121,15 @@ public final class Proposer {
         return true;
     }
 
+    /** Like {@link #reserve}, for a deletion, which must also work on a full disk. */
+    public boolean reserveDeletion(final int effectBytes) {
+        return reserve(0, 0, effectBytes)
+                || (!staged.isOpen()
+                        && log.checkpointStart() > 0
+                        && !log.hasSpaceForClientEntry(false)
+                        && reserveControl(0, 0, effectBytes));
+    }
+
     /** Appends the checkpoint of an empty table. */
     void beginTable() {
         endCheckpoint(log.lastIndex() + 1, log.lastIndex() + 1);

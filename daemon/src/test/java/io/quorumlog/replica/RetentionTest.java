@@ -21,7 +21,6 @@ import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.ReplicaConfig.Retained;
-import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +106,7 @@ class RetentionTest {
                         new MemberEvents(1, log, nobody),
                         levels,
                         retention.disks(),
-                        new MemberCapacity(1, log, TableLimits.DEFAULT, peers.directory()),
+                        new MemberCapacity(1, log, nobody, peers.directory()),
                         new EntrySender(log.reader(), new Nowhere(), nobody, new PeerLimits(1024)),
                         new PeerLimits(1024)),
                 bound -> 0,

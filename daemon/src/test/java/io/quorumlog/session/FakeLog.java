@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.command.Admin;
 import io.quorumlog.command.Consensus;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Ports;
 import io.quorumlog.log.EntryCursor;
@@ -14,6 +15,7 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.status.RecentEvents;
@@ -449,6 +451,7 @@ public class FakeLog implements Consensus, LogView, Admin {
                 new NodeStatus.Retained(
                         5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
                 new NodeStatus.Table(12, 1300, 14_000),
+                new NodeStatus.Space("auto", 1000, 234, ""),
                 7,
                 8,
                 9,
@@ -477,8 +480,18 @@ public class FakeLog implements Consensus, LogView, Admin {
 
     /** Streams are tested with real replicas. Here there are none. */
     @Override
-    public long diskFullForNs() {
-        return -1;
+    public boolean awaitsDisk(final DiskUse use) {
+        return false;
+    }
+
+    @Override
+    public String diskError(final DiskUse use, final int bytes) {
+        return null;
+    }
+
+    @Override
+    public long setCompaction(final Compaction mode) {
+        return raiseLevel(level());
     }
 
     @Override

@@ -12,7 +12,6 @@ import static io.quorumlog.codec.command.CommandFlag.GROWS_GROUP;
 import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
 import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
 import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
-import static io.quorumlog.codec.command.CommandFlag.NEEDS_DISK_SPACE;
 import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
 import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
 import static io.quorumlog.codec.command.CommandSpec.ANY;
@@ -99,7 +98,7 @@ public enum Command {
     XADD(arguments(4, ANY)
             .level(Level.STREAMS)
             .needs(Permission.APPEND)
-            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS, NEEDS_DISK_SPACE)
+            .flags(LEADER_ONLY, PIPELINED, AS_IN_REDIS)
             .help("key [option ...] id field value ...", "adds a message to a stream; * generates the ID")),
     XRANGE(arguments(3, ANY)
             .readsStreams()
@@ -200,6 +199,13 @@ public enum Command {
             .first("level")
             .flags(ADMIN_WITH_ARGUMENT, IN_CLI, CONTROL)
             .help("[n]", "returns the current and highest possible feature level; n raises it (on the leader)")),
+    COMPACTION(arguments(0, 1)
+            .first("mode")
+            .level(Level.VERSION_0_4)
+            .flags(ADMIN_WITH_ARGUMENT, IN_CLI, CONTROL)
+            .help(
+                    "[auto|on|off]",
+                    "returns when the space of deleted messages is reclaimed, or sets it (on the leader)")),
     HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(arguments(1, ANY)

@@ -12,8 +12,7 @@ public enum CommandFlag {
     ENDS_BATCH,
     /** Its work depends on the rows that it finds, so it starts only within the iteration's work budget. */
     SEARCHES,
-    /** It waits a while if a disk is full. */
-    NEEDS_DISK_SPACE,
+
     /** It may add a consumer or pending messages. */
     GROWS_GROUP,
     /** A Redis library's request blocks through an election, instead of being refused. */

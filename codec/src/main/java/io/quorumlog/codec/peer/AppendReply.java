@@ -30,6 +30,13 @@ public final class AppendReply extends PeerMessage {
     public static final int FLAGS_OFFSET = CONFLICT_TERM_OFFSET + SIZE_OF_LONG;
     public static final int LENGTH = FLAGS_OFFSET + SIZE_OF_SHORT;
 
+    // A follower with streams adds its capacity.
+    private static final int FREE_BYTES_OFFSET = LENGTH;
+    private static final int DISK_BYTES_OFFSET = FREE_BYTES_OFFSET + SIZE_OF_LONG;
+    private static final int FILE_BYTES_OFFSET = DISK_BYTES_OFFSET + SIZE_OF_LONG;
+    private static final int TABLE_BYTES_OFFSET = FILE_BYTES_OFFSET + SIZE_OF_LONG;
+    public static final int MAX_LENGTH = TABLE_BYTES_OFFSET + SIZE_OF_LONG;
+
     private static final int REFUSED = 1;
     private static final int BLANK = 2;
     private static final int DISK_SHORT = 4;
@@ -153,6 +160,36 @@ public final class AppendReply extends PeerMessage {
     public AppendReply lowOnMemory(final boolean on) {
         flag(FLAGS_OFFSET, LOW_MEMORY, on);
         return this;
+    }
+
+    /** Adds the sender's free and total disk space, the size of its largest log file, and its {@code table-bytes}. */
+    public void capacity(final long freeBytes, final long diskBytes, final long fileBytes, final long tableBytes) {
+        longAt(FREE_BYTES_OFFSET, freeBytes);
+        longAt(DISK_BYTES_OFFSET, diskBytes);
+        longAt(FILE_BYTES_OFFSET, fileBytes);
+        longAt(TABLE_BYTES_OFFSET, tableBytes);
+        frameLength(MAX_LENGTH);
+    }
+
+    /** Whether the following four values exist. */
+    public boolean hasCapacity() {
+        return frameLength() >= MAX_LENGTH;
+    }
+
+    public long freeBytes() {
+        return longAt(FREE_BYTES_OFFSET);
+    }
+
+    public long diskBytes() {
+        return longAt(DISK_BYTES_OFFSET);
+    }
+
+    public long fileBytes() {
+        return longAt(FILE_BYTES_OFFSET);
+    }
+
+    public long tableBytes() {
+        return longAt(TABLE_BYTES_OFFSET);
     }
 
     @Override

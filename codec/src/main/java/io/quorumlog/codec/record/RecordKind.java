@@ -13,7 +13,7 @@ public final class RecordKind {
     public static final byte NO_OP = 2;
     /** The identity of a new cluster: its id and its members' ids. Appended by its first leader. */
     public static final byte CLUSTER = 3;
-    /** The cluster's new {@link Level}, in force once it is committed. */
+    /** The cluster's new {@link Level} (2), and optionally its compaction mode (1), in force once it is committed. */
     public static final byte LEVEL = 4;
     /** All entries below an index are gone, once this is committed. */
     public static final byte TRIM = 5;
@@ -90,6 +90,9 @@ public final class RecordKind {
         }
         if (kind == NODE) {
             return payloadLength > Long.BYTES && payloadLength <= Long.BYTES + TableEntry.MAX_ROW_BYTES;
+        }
+        if (kind == LEVEL && payloadLength == Short.BYTES + 1) {
+            return payload.getByte(offset) >= Level.VERSION_0_4;
         }
         if (kind == MEMBERS) {
             return MembersEntry.decode(payload, offset, payloadLength) != null;

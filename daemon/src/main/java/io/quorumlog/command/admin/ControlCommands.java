@@ -1,6 +1,5 @@
 package io.quorumlog.command.admin;
 
-import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
@@ -11,10 +10,11 @@ import io.quorumlog.command.LogView;
 import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.status.NodeStatus;
 
-/** TRIM and LEVEL. Each appends a control entry, so that it takes effect on all members. */
+/** TRIM, LEVEL and COMPACTION. Each appends a control entry, so that it takes effect on all members. */
 public final class ControlCommands implements Handler {
     @Override
     public Route route(final Request request) {
@@ -23,7 +23,27 @@ public final class ControlCommands implements Handler {
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
-        return request.command() == Command.TRIM ? trim(request, context, result) : level(request, context, result);
+        return switch (request.command()) {
+            case TRIM -> trim(request, context, result);
+            case LEVEL -> level(request, context, result);
+            default -> compaction(request, context, result);
+        };
+    }
+
+    private static Result compaction(final Request request, final CommandContext context, final Result result) {
+        if (request.argumentCount() == 1) {
+            return result.reply(
+                    replies -> replies.bulk(context.admin().status().space().compaction()));
+        }
+        for (final Compaction mode : Compaction.values()) {
+            if (mode.name().equalsIgnoreCase(request.echo(1))) {
+                return result.ok()
+                        .audited("COMPACTION " + mode)
+                        .changed(context.admin().setCompaction(mode) > 0);
+            }
+        }
+        return result.error("ERR the mode must be auto, on or off, not '" + request.echo(1) + "'")
+                .atOnce();
     }
 
     private static Result trim(final Request request, final CommandContext context, final Result result) {

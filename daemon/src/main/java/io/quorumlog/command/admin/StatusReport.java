@@ -165,6 +165,10 @@ final class StatusReport {
         key("streams").append(known(status.table().streams()));
         key("table_bytes").append(known(status.table().bytes()));
         key("table_limit_bytes").append(status.table().limitBytes());
+        key("compaction").append(status.space().compaction());
+        key("live_bytes").append(status.space().liveBytes());
+        key("reclaimable_bytes").append(status.space().reclaimableBytes());
+        key("reclaim_with").append(status.space().releasedBy());
     }
 
     private void traffic() {

@@ -8,6 +8,7 @@ import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Completion;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
@@ -24,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** XADD. It allocates only for an error or a duplicate. */
 public final class AddCommand implements Handler, StreamOperations.NewMessage {
-    private static final CommandError DISK_FULL =
-            CommandError.limit("OOM a member's disk is nearly full; free some space, or remove old messages"
-                    + " with XTRIM or DEL and set retain-bytes");
+
     private static final String NOT_RISING =
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
     private static final int CR_LF_LENGTH = 2;
@@ -145,8 +144,9 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
             return result.reply(new KnownId(id.ms(), id.sequence()));
         }
         // The last of the disk space is for the commands that remove messages.
-        if (context.consensus().diskFullForNs() >= 0) {
-            return result.error(DISK_FULL).atOnce();
+        final String diskError = context.consensus().diskError(DiskUse.MESSAGES, 0);
+        if (diskError != null) {
+            return result.error(CommandError.limit(diskError)).atOnce();
         }
         final String wrongId = completeId(streams);
         if (wrongId != null) {
@@ -203,7 +203,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         return streams.hasRoom(!exists)
                 ? null
                 : CommandError.limit("OOM " + streams.count() + " streams have filled table-bytes="
-                        + streams.maxTableBytes() + "; delete streams, or raise the setting on all members");
+                        + streams.tableLimitText() + "; delete streams, or raise the setting on all members");
     }
 
     /** In a request that is an array, the fields already are bulk strings, and this is where the first one starts. */

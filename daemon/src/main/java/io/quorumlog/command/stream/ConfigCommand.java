@@ -72,7 +72,7 @@ public final class ConfigCommand implements Handler {
 
     static CommandError noRoom(final Streams streams) {
         return CommandError.limit(
-                "OOM table-bytes=" + streams.maxTableBytes() + " has no room for idempotent IDs; delete streams, lower"
+                "OOM table-bytes=" + streams.tableLimitText() + " has no room for idempotent IDs; delete streams, lower"
                         + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members");
     }
 }

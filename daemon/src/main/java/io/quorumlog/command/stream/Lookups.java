@@ -65,7 +65,7 @@ final class Lookups {
         return streams.hasRoom(isNew)
                 ? null
                 : CommandError.limit(
-                        "OOM streams and groups have filled table-bytes=" + streams.maxTableBytes()
+                        "OOM streams and groups have filled table-bytes=" + streams.tableLimitText()
                                 + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
     }
 
@@ -75,7 +75,7 @@ final class Lookups {
                 ? tableError(streams, false)
                 : CommandError.limit(
                         "OOM the group has " + streams.groups().row().pending() + " pending messages, and table-bytes="
-                                + streams.maxTableBytes() + " is nearly full; acknowledge some with XACK");
+                                + streams.tableLimitText() + " is nearly full; acknowledge some with XACK");
     }
 
     /** The error if there is no memory for a reply of this size; otherwise null. */

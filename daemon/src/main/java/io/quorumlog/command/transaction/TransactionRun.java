@@ -12,6 +12,7 @@ import io.quorumlog.command.Admission;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
@@ -48,6 +49,7 @@ final class TransactionRun implements Transaction.Run {
             Command.EXPIREAT,
             Command.PEXPIREAT);
 
+    private static final String DISCARDED = "Transaction discarded because of: ";
     private static final int MAX_SECONDS = 10;
     /** A user who may only read must not hold up the writers for long. */
     private static final int MAX_READER_SECONDS = 1;
@@ -146,7 +148,11 @@ final class TransactionRun implements Transaction.Run {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }
         // Waiting later would discard the batch at every poll, which may reload the table.
-        return Admission.awaitsRoom(request.command(), context) ? Outcome.POLL : null;
+        if (Admission.awaitsRoom(request.command(), context)) {
+            return Outcome.POLL;
+        }
+        final String noRoom = Admission.diskError(request.command(), context);
+        return noRoom == null ? null : abort(DISCARDED + noRoom);
     }
 
     private @Nullable String syntaxError(final Handler handler, final Request request) {
@@ -187,6 +193,12 @@ final class TransactionRun implements Transaction.Run {
         if (hasChanges && !context.consensus().acceptsAppends()) {
             return retry(Outcome.AFTER_APPENDS_RESUME);
         }
+        final String noRoom = batch.batchBytes() > PeerLimits.MAX_ATOMIC_BATCH_BYTES
+                ? context.consensus().diskError(DiskUse.UPDATES, batch.batchBytes())
+                : null;
+        if (noRoom != null) {
+            return abort(DISCARDED + noRoom);
+        }
         final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
         if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
             return abort("too many long replies are in progress; try again");
@@ -209,7 +221,7 @@ final class TransactionRun implements Transaction.Run {
                 : blocking.poll(context.node().newResult());
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
         if (result.value() instanceof CommandError error && error.isLimit()) {
-            return abort("Transaction discarded because of: " + error.text());
+            return abort(DISCARDED + error.text());
         }
         if (result.outcome() == Outcome.TAKEN) {
             collect(result);

@@ -5,8 +5,10 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.LogView;
+import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Transaction;
 import io.quorumlog.command.reply.IndexReply;
@@ -47,6 +49,10 @@ public final class AppendOnceCommands implements Handler {
         }
         if (condition != Transaction.UNCONDITIONAL && condition != log.lastClientIndex()) {
             return result.error("CONFLICT last is " + log.lastClientIndex());
+        }
+        // After a refusal, a higher number in the pipeline could pass over this one.
+        if (context.consensus().diskError(DiskUse.DELIVERIES, 0) != null) {
+            return result.outcome(Outcome.POLL);
         }
         final int payload = request.argumentCount() - 1;
         final boolean isAppended = context.writers()

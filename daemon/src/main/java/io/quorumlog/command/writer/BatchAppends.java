@@ -5,6 +5,7 @@ import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Result;
@@ -70,7 +71,8 @@ public final class BatchAppends {
         if (transaction.condition() != Transaction.UNCONDITIONAL && transaction.condition() != log.lastClientIndex()) {
             return result.error("CONFLICT last is " + log.lastClientIndex());
         }
-        return null;
+        final String noRoom = context.consensus().diskError(DiskUse.DELIVERIES, 0);
+        return noRoom == null ? null : writer != 0 ? result.outcome(Outcome.POLL) : result.error(noRoom);
     }
 
     /** The log does not hold the replies to the other commands. */

@@ -4,6 +4,7 @@ import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +53,7 @@ public record NodeConfig(
         int electionTimeoutMs,
         int maxEntryBytes,
         long tableBytes,
+        Compaction initialCompaction,
         ReplicaConfig.Retained retained,
         List<String> warnings,
         int maxLevel,

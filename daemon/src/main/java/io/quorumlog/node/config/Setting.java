@@ -66,6 +66,11 @@ public enum Setting {
             "trims the oldest entries when any member's disk has less free space than this, such as 5GB; must be"
                     + " set on all"
                     + " members (0: off)"),
+    INITIAL_COMPACTION(
+            "off|auto|on",
+            "off",
+            "whether a new cluster reclaims the space of deleted messages: never, when a disk runs low, or always;"
+                    + " the command COMPACTION changes it later"),
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),

@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.tls.TlsFiles;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -76,6 +77,8 @@ public final class SettingsReader {
                 electionTimeoutMs,
                 number(Setting.MAX_ENTRY_BYTES, Units.SIZE, 1, LogRecord.MAX_PAYLOAD_BYTES),
                 tableBytes(),
+                List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON)
+                        .get(choice(Setting.INITIAL_COMPACTION, "off", "auto", "on")),
                 new ReplicaConfig.Retained(
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),

@@ -3,6 +3,7 @@ package io.quorumlog.stream.cleaner;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
@@ -14,17 +15,17 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.IntArrayList;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Moves the selected stream's oldest message to the end of the log, with the old messages that follow it in the same list.
+ * Moves the selected stream's oldest message to the end of the log, with the old messages that follow it.
  * A move is one atomic batch: the copies, new nodes for the path to them, and the rows. It changes only log indexes, and
  * keeps no state from one call to the next, so no command or leader change can come between its parts.
  */
 final class MessageMover {
-    /** The payloads of one move, unless a single message is larger. */
+    /** The entries of one move, unless a single message is larger. */
     private static final int MAX_MOVE_BYTES = StreamWriter.SMALL_MESSAGE_BYTES;
+
+    private static final int MAX_MOVE_READS = 64;
 
     private final Proposer proposer;
     private final StreamReader reader;
@@ -33,15 +34,19 @@ final class MessageMover {
     private final StreamWriter writer;
     private final OldestMessage oldestMessage;
     private final Pointers edge = new Pointers();
-    private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
-
-    /** The lengths of the payloads in the writer's message buffer. */
-    private final IntArrayList lengths = new IntArrayList();
+    private final ReplicaLog log;
 
     /** Copies of the nodes on the path. */
     private final List<Pointers> path = new ArrayList<>();
 
-    MessageMover(final Proposer proposer, final Streams streams, final StreamReader reader) {
+    private boolean isReserved;
+    /** What the batch has left for further copies and their nodes. */
+    private int room;
+
+    private long lastRead;
+
+    MessageMover(final ReplicaLog log, final Proposer proposer, final Streams streams, final StreamReader reader) {
+        this.log = log;
         this.proposer = proposer;
         this.reader = reader;
         stream = streams.row();
@@ -72,6 +77,7 @@ final class MessageMover {
             level--;
         }
         final Pointers list = level == 0 ? stream.newest.list() : edge;
+        isReserved = false;
         if (!moveBelow(list, stream.trimmed - passed, oldest, target, 0)) {
             return false;
         }
@@ -82,20 +88,37 @@ final class MessageMover {
         return true;
     }
 
+    /** Returns whether anything has moved. Each node is written once, after all its messages that fit the batch. */
     private boolean moveBelow(
             final Pointers list, final long trimmed, final long oldest, final long target, final int depth) {
-        final int slot = OldestMessage.slotOf(oldest, list, trimmed);
-        if (list.count(slot) == 1) {
-            Invariant.check(
-                    list.index(slot) == oldest,
-                    "a stream lacks its oldest message (found, oldest)",
-                    list.index(slot),
-                    oldest);
-            return copy(list, slot, target, depth);
+        boolean hasMoved = false;
+        for (int slot = isReserved ? 0 : OldestMessage.slotOf(oldest, list, trimmed); slot < list.size(); slot++) {
+            if (isReserved && (room <= 0 || log.reader().diskReads() >= lastRead)) {
+                break;
+            }
+            if (!isReserved || list.oldest(slot) < target) {
+                hasMoved |= list.count(slot) == 1
+                        ? copy(list, slot, depth)
+                        : moveChild(list, slot, trimmed, oldest, target, depth);
+            }
+            if (!isReserved) {
+                return false;
+            }
         }
+        return hasMoved;
+    }
+
+    private boolean moveChild(
+            final Pointers list,
+            final int slot,
+            final long trimmed,
+            final long oldest,
+            final long target,
+            final int depth) {
         if (depth == path.size()) {
             path.add(new Pointers());
         }
+        room -= LogRecord.HEADER_LENGTH + index.maxListBytes();
         final Pointers child = path.get(depth).clear().addAll(reader.node(list.index(slot)));
         if (!moveBelow(child, trimmed - list.totalBefore(slot), oldest, target, depth + 1)) {
             return false;
@@ -104,54 +127,40 @@ final class MessageMover {
         return true;
     }
 
-    /** Reserves the whole batch, and appends the copies. */
-    private boolean copy(final Pointers list, final int firstSlot, final long target, final int nodes) {
-        final int bytes = read(list, firstSlot, target);
-        if (lengths.isEmpty()) {
+    private boolean copy(final Pointers list, final int slot, final int depth) {
+        final LogRecord message = reader.message(list.index(slot), true);
+        Invariant.check(
+                MessageEntry.ms(message) == list.ms(slot) && MessageEntry.sequence(message) == list.sequence(slot),
+                "a stream points to another message (index, ms)",
+                list.index(slot),
+                list.ms(slot));
+        final int length = message.payloadLength();
+        // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
+        if (length > writer.maxMessageBytes() || (isReserved && message.length() > room)) {
+            room = 0;
             return false;
         }
-        final int listBytes = index.maxListBytes();
-        Invariant.check(
-                proposer.reserveControl(
-                        lengths.size() + nodes, bytes + nodes * listBytes, listBytes + stream.maxEffectBytes()),
-                "Raft refuses a move");
-        int offset = 0;
-        for (int i = 0; i < lengths.size(); i++) {
-            final int length = lengths.getInt(i);
-            payload.wrap(writer.message(), offset, length);
-            final long copy = proposer.appendReferenced(RecordKind.COPY, payload, length);
-            list.repoint(firstSlot + i, copy, copy);
-            offset += length;
+        room -= message.length();
+        writer.chooseBuffer(length);
+        writer.message().putBytes(0, message.buffer(), LogRecord.HEADER_LENGTH, length);
+        if (!isReserved) {
+            reserve(length, depth);
         }
+        final long copy = proposer.appendReferenced(RecordKind.COPY, writer.message(), length);
+        list.repoint(slot, copy, copy);
         return true;
     }
 
-    /** Collects verified payloads, and returns their total length. */
-    private int read(final Pointers list, final int firstSlot, final long target) {
-        // The limit can be below a stored message, if max-entry-bytes was lowered. No follower would accept that copy.
-        int limit = writer.maxMessageBytes();
-        int bytes = 0;
-        lengths.clear();
-        for (int slot = firstSlot;
-                slot < list.size() && list.count(slot) == 1 && list.index(slot) < target && bytes < limit;
-                slot++) {
-            final LogRecord message = reader.message(list.index(slot), true);
-            Invariant.check(
-                    MessageEntry.ms(message) == list.ms(slot) && MessageEntry.sequence(message) == list.sequence(slot),
-                    "a stream points to another message (index, ms)",
-                    list.index(slot),
-                    list.ms(slot));
-            if (message.payloadLength() > limit - bytes) {
-                break;
-            }
-            if (lengths.isEmpty()) {
-                writer.chooseBuffer(message.payloadLength());
-            }
-            writer.message().putBytes(bytes, message.buffer(), LogRecord.HEADER_LENGTH, message.payloadLength());
-            lengths.addInt(message.payloadLength());
-            bytes += message.payloadLength();
-            limit = Math.min(limit, MAX_MOVE_BYTES);
+    /** Reserves the whole batch: the first message with its path and rows, and the {@link #room} that the file has. */
+    private void reserve(final int length, final int nodes) {
+        final int payloadBytes = length + nodes * index.maxListBytes();
+        final int effectBytes = index.maxListBytes() + stream.maxEffectBytes();
+        room = Math.max(0, MAX_MOVE_BYTES - length);
+        while (room > 0 && !log.fitsBatch((nodes + 3) * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + room)) {
+            room /= 2;
         }
-        return bytes;
+        Invariant.check(proposer.reserveControl(1 + nodes, payloadBytes + room, effectBytes), "Raft refuses a move");
+        isReserved = true;
+        lastRead = log.reader().diskReads() + MAX_MOVE_READS;
     }
 }

@@ -48,7 +48,7 @@ public final class Pointers {
     }
 
     /** The lowest log index of the messages under a pointer, including trimmed ones. */
-    long oldest(final int slot) {
+    public long oldest(final int slot) {
         return values[slot * FIELDS + OLDEST];
     }
 

@@ -64,6 +64,7 @@ class HttpEndpointsTest {
                 1,
                 null,
                 null,
+                null,
                 0,
                 0,
                 0,

@@ -414,7 +414,7 @@ final class ConsolePageIT {
                 .mapToObj(id -> String.format(
                         "{\"id\": %d, \"address\": \"node%d:6500\", \"answers\": true, \"role\": \"%s\", \"term\": 7, \"votedFor\": 0,"
                                 + " \"leader\": 0, \"last\": 100000000, \"durable\": 100000000, \"commit\": 100000000,"
-                                + " \"lastClient\": 100000000, \"uptimeMs\": 1000, \"blank\": false}",
+                                + " \"lastClient\": 100000000, \"uptimeMs\": 1000, \"liveBytes\": 0, \"reclaimableBytes\": 0, \"blank\": false}",
                         id, id, id == 1 ? "leader" : "pre-candidate"))
                 .collect(Collectors.joining(",", "{\"demo\": false, \"members\": [", "]}"));
         final String stream =

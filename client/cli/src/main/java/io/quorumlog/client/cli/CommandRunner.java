@@ -265,6 +265,10 @@ final class CommandRunner {
                 }
                 printer.level(sent(words));
             }
+            case "compaction" -> {
+                checkCount(words, count <= 2);
+                printer.reply(sent(words));
+            }
             case "help" -> {
                 String one = count == 2 ? HelpText.of(text(words.get(1))) : null;
                 printer.line(one == null ? HelpText.COMMANDS + "\n" + HelpText.RULES : one.stripTrailing());

@@ -63,6 +63,8 @@ final class HelpText {
                                      the log's new first index
             level [N]                print the cluster's feature level and the highest level
                                      that all connected members support; with N, raise it
+            compaction [MODE]        print when the space of deleted messages is reclaimed;
+                                     with auto, on or off, set it
             web [--port N] [--host H] [--allow-host NAME]
                                      start the web console at http://127.0.0.1:6580
                                      (only as a command-line argument)

@@ -80,6 +80,8 @@ final class ClusterEvent {
         json.writeNumberField("last", status.number("last_index"));
         json.writeNumberField("durable", status.number("durable_index"));
         json.writeNumberField("commit", status.number("commit_index"));
+        json.writeNumberField("liveBytes", status.number("live_bytes"));
+        json.writeNumberField("reclaimableBytes", status.number("reclaimable_bytes"));
         json.writeNumberField("lastClient", status.number("last_client_index"));
         json.writeNumberField("first", status.number("first_index"));
         json.writeNumberField("uptimeMs", nowMs == NO_TIME ? 0 : status.number("uptime_ms"));

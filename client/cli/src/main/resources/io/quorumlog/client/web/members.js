@@ -9,7 +9,8 @@ import {isDead, keyOf, roleOf} from './cluster.js';
 
 /** Columns of figures, with their names where the table has no head. */
 const COLUMNS = /** @type {const} */ ({
-    term: 'Term', last: 'Last entry', commit: 'Committed', behind: 'Lag', acknowledge: 'Ack (ms)', flush: 'Flush (ms)', up: 'Uptime',
+    term: 'Term', last: 'Last entry', commit: 'Committed', behind: 'Lag', acknowledge: 'Ack (ms)', flush: 'Flush (ms)',
+    space: 'Live / reclaimable (MB)', up: 'Uptime',
 });
 
 /** @type {[Verb, string][]} */
@@ -75,6 +76,7 @@ class MemberRow {
         const texts = m.answers ? {
             term: whole.format(m.term), last: whole.format(m.last), commit: whole.format(m.commit), behind: whole.format(cluster.longest - m.last),
             acknowledge: pair(figures.acknowledge), flush: pair(figures.flush), up: duration(m.uptimeMs),
+            space: `${whole.format(Math.round(m.liveBytes / 1e6))} / ${whole.format(Math.round(m.reclaimableBytes / 1e6))}`,
         } : {};
         this.#figures.forEach((cell, column) => put(cell, new Map(Object.entries(texts)).get(column) ?? '–'));
         const canStop = cluster.isDemo && m.answers;

@@ -1,0 +1,166 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.LogSamples;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides what a leader cleans. It takes the start of the log as far as that frees more than it copies, or a third as much once
+ * messages are about to be refused. Only trimmed entries count, unless compaction may trim up to the first plain entry. It goes in
+ * steps whose copies fit the free space. What was trimmed in order to erase it is cleaned whatever that costs.
+ */
+@NullMarked
+final class CleaningPolicy {
+    private static final int URGENT_PRICE = 3;
+    /** What a step may write on a full disk: enough to release files that a few small messages keep. */
+    private static final long FULL_DISK_BYTES = 1 << 20;
+    /** Spaces out cleaning without gain, for applications that trim all the time. */
+    private static final long ERASING_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(4) >> 20;
+
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long URGENT_RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final Streams streams;
+    private final LogSamples samples;
+    private final Cleaner cleaner;
+    private final Retention retention;
+    private final MemberCapacity capacity;
+    private long recheckedNs;
+    private long firstPlain;
+    private long stepEnd;
+    private boolean isStepOpen;
+    private boolean isErasing;
+    private boolean isBehind;
+    private long activeNs;
+    private long erasedBefore;
+    private long nextErasureNs;
+
+    CleaningPolicy(
+            final Raft raft,
+            final ReplicaLog log,
+            final Streams streams,
+            final LogSamples samples,
+            final Cleaner cleaner,
+            final Retention retention,
+            final MemberCapacity capacity,
+            final long nowNs) {
+        this.raft = raft;
+        this.log = log;
+        this.streams = streams;
+        this.samples = samples;
+        this.cleaner = cleaner;
+        this.retention = retention;
+        this.capacity = capacity;
+        recheckedNs = nowNs;
+        activeNs = nowNs;
+        nextErasureNs = nowNs;
+    }
+
+    /** Continues the current step. */
+    void onIteration(final long nowNs) {
+        if (!cleaner.isRunning()) {
+            return;
+        }
+        cleaner.onIteration(nowNs);
+        activeNs = nowNs;
+        if (capacity.room(DiskUse.COPIES) < 0
+                && cleaner.writtenBytes() >= Math.min(FULL_DISK_BYTES, capacity.fileBytes() / 4)) {
+            cleaner.stop();
+        }
+    }
+
+    /** When a step last ran. */
+    long activeNs() {
+        return activeNs;
+    }
+
+    /** Whether the estimate has work left, and space is needed soon. */
+    boolean isBehind() {
+        return isBehind;
+    }
+
+    /** Updates the estimate, and starts the next step if one is due. */
+    void plan(final long nowNs) {
+        isBehind = false;
+        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
+            return;
+        }
+        if (nowNs - recheckedNs
+                >= (capacity.lowMember() != null || log.compaction() == Compaction.ON ? URGENT_RECHECK_NS : RETRY_NS)) {
+            recheckedNs = nowNs;
+            samples.recheck();
+        }
+        isBehind =
+                !samples.update(raft.commitIndex()) && capacity.lowMember() != null && raft.role() == RoleKind.LEADER;
+        if (isStepOpen && !cleaner.isRunning() && (log.releasedBefore() >= stepEnd || nowNs - activeNs >= RETRY_NS)) {
+            isStepOpen = false;
+            nextErasureNs = isErasing
+                    ? Math.max(nowNs, nextErasureNs) + cleaner.writtenBytes() * ERASING_NS_PER_BYTE
+                    : nextErasureNs;
+        }
+        if (!isStepOpen && raft.acceptsControlEntries()) {
+            startStep(nowNs);
+        }
+    }
+
+    private void startStep(final long nowNs) {
+        final long trimmed = log.firstIndex();
+        final boolean isLow = capacity.lowMember() != null;
+        final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
+        final long limit = compacts ? firstPlain() : trimmed;
+        // retain-free-bytes trims a file at a time, and goes on to the garbage after it.
+        final long worthwhile =
+                Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit));
+        final boolean mayErase = nowNs >= nextErasureNs || (isLow && retention.commandedBefore() > erasedBefore);
+        if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
+            erasedBefore = trimmed;
+        }
+        long goal = Math.max(worthwhile, Math.min(erasedBefore, log.endOfClosedFile(erasedBefore)));
+        // A full follower can't store the trim that would free it. It gets a snapshot once the file with its next entry
+        // is gone.
+        final long stuck = capacity.stuckIndex();
+        if (stuck > log.baseIndex() && stuck < Math.max(goal, log.releasedBefore())) {
+            log.closeFileOf(stuck);
+            goal = Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck)));
+        }
+        if (goal <= log.releasedBefore()) {
+            return;
+        }
+        final long room = capacity.room(DiskUse.COPIES) < 0 ? 0 : capacity.leastRoom(DiskUse.COPIES, 0);
+        final long end = Math.min(
+                goal, samples.endAfterLive(Math.min(room / 4, Math.max(capacity.fileBytes(), log.bytes() / 8))));
+        // On a full disk, only a step that is nearly free gains anything.
+        if ((room == 0 && log.offsets().near(end) - log.offsets().near(log.releasedBefore()) < capacity.fileBytes() / 2)
+                || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
+            return;
+        }
+        stepEnd = end;
+        isStepOpen = true;
+        isErasing = end > worthwhile;
+        cleaner.start(end);
+    }
+
+    long bestEnd(final long limit) {
+        final boolean isUrgent = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
+        return samples.bestEnd(limit, isUrgent ? URGENT_PRICE : 1, capacity.fileBytes() / 2);
+    }
+
+    /** The first plain entry that is not trimmed, or else the first index that is not committed. */
+    long firstPlain() {
+        final long first = Math.max(1, log.firstIndex());
+        if (log.lastClientIndexAtMost(raft.commitIndex()) < first) {
+            return raft.commitIndex() + 1;
+        }
+        firstPlain = firstPlain < first ? log.nextClientIndex(first) : firstPlain;
+        return firstPlain;
+    }
+}

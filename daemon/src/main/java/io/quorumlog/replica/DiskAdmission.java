@@ -1,0 +1,129 @@
+package io.quorumlog.replica;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.state.Compaction;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.cleaner.LogSamples;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Makes writes wait or fail while the disks are full, and tells users how to get the space back. */
+@NullMarked
+final class DiskAdmission {
+    /** Long enough to notice a deletion and to release files. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+    /** The same while the cleaner is at work. */
+    private static final long LONGEST_WAIT_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
+
+    private final ReplicaLog log;
+    private final LogSamples samples;
+    private final CleaningPolicy cleaning;
+    private final MemberCapacity capacity;
+    private final Consumer<String> warnings;
+    private long allHadRoomNs;
+    private long majorityHadRoomNs;
+    private long nextWarningNs;
+    private long nextFullWarningNs = Long.MIN_VALUE;
+
+    DiskAdmission(
+            final ReplicaLog log,
+            final LogSamples samples,
+            final CleaningPolicy cleaning,
+            final MemberCapacity capacity,
+            final Consumer<String> warnings,
+            final long nowNs) {
+        this.log = log;
+        this.samples = samples;
+        this.cleaning = cleaning;
+        this.capacity = capacity;
+        this.warnings = warnings;
+        allHadRoomNs = nowNs;
+        majorityHadRoomNs = nowNs;
+        nextWarningNs = nowNs;
+    }
+
+    void onCheck(final long nowNs) {
+        allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
+        majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
+        if (capacity.hasStreams() && !log.hasSpaceForClientEntry(true) && nowNs >= nextFullWarningNs) {
+            nextFullWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept(
+                    "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");
+        }
+        final Capacity low = capacity.lowMember();
+        if (low != null && nowNs >= nextWarningNs && isSpaceHeld()) {
+            nextWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept("the disk of member " + low.member + " is running low, and " + samples.garbageBytes()
+                    + " bytes of the log are reclaimable: " + advice());
+        }
+    }
+
+    /** A minority's disks only give the cleaner a head start. */
+    boolean mustWait(final DiskUse use, final long nowNs) {
+        final boolean isCleaning = nowNs - cleaning.activeNs() < WAIT_NS;
+        return isFull(use, 0)
+                ? nowNs - majorityHadRoomNs < (isCleaning ? LONGEST_WAIT_NS : WAIT_NS)
+                : isCleaning
+                        && capacity.hasStreams()
+                        && nowNs - allHadRoomNs < WAIT_NS
+                        && capacity.leastRoom(use, 0) < 0;
+    }
+
+    private boolean isFull(final DiskUse use, final int bytes) {
+        return (capacity.hasStreams() || use != DiskUse.DELIVERIES) && capacity.room(use) < bytes;
+    }
+
+    @Nullable
+    String refusal(final DiskUse use, final int bytes) {
+        if (!isFull(use, bytes)) {
+            return null;
+        }
+        final Capacity full = capacity.limiting(use);
+        return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
+                + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
+                + (isSpaceHeld()
+                        ? advice()
+                        : "free some space, or remove old messages with XTRIM or DEL"
+                                + (command().isEmpty() ? "" : ", and then " + advice()));
+    }
+
+    NodeStatus.Space space() {
+        final long garbage = Math.min(log.bytes(), samples.garbageBytes());
+        return new NodeStatus.Space(
+                log.compaction().toString(), log.bytes() - garbage, garbage, isSpaceHeld() ? command() : "");
+    }
+
+    /** Whether cleaning would be worthwhile beyond the point that it may reach. */
+    private boolean isSpaceHeld() {
+        final long end = cleaning.bestEnd(Long.MAX_VALUE);
+        return end > log.nextFirstIndex()
+                && samples.garbageBytes() >= capacity.fileBytes()
+                && (log.compaction() == Compaction.OFF || cleaning.firstPlain() < end);
+    }
+
+    private boolean hasPlainEntry() {
+        return log.lastClientIndexAtMost(log.commitWatermark()) >= Math.max(1, log.firstIndex());
+    }
+
+    /** Empty if no command is needed. */
+    private String command() {
+        if (log.compaction() != Compaction.OFF) {
+            return hasPlainEntry() ? "TRIM " + (log.lastClientIndexAtMost(log.commitWatermark()) + 1) : "";
+        }
+        return hasPlainEntry() || log.level() < Level.VERSION_0_4
+                ? "TRIM " + (log.commitWatermark() + 1)
+                : "COMPACTION auto";
+    }
+
+    private String advice() {
+        return "send " + command() + " to release the space; that "
+                + (hasPlainEntry() ? "deletes all plain entries so far, and " : "")
+                + "shortens the history of READ ... ALL";
+    }
+}

@@ -1,0 +1,240 @@
+package io.quorumlog.stream.cleaner;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.LogOffsets;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamReader;
+import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.WorkBudget;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Estimates where the log is live. It samples the committed log at even distances in bytes, and keeps checking whether the sampled
+ * messages are still in their streams. So it needs no counters in the format, and no mix of message sizes can mislead it. A wrong
+ * estimate costs only time or space.
+ */
+public final class LogSamples {
+    private static final int SAMPLES = 512;
+    private static final int LEAST_SPACING_BYTES = 256;
+    private static final int READS_PER_SLICE = 32;
+    /** Of a move's entries after its last copy. */
+    private static final int MAX_PATH_ENTRIES = 16;
+
+    private static final class Sample {
+        final UnsafeBuffer name = new UnsafeBuffer(new byte[MessageEntry.MAX_NAME_LENGTH]);
+        final StreamId id = new StreamId();
+        int nameLength;
+        long index;
+        /** How much of the log it stands for. */
+        long bytes;
+
+        byte kind;
+        boolean isLive;
+    }
+
+    private final ReplicaLog log;
+    private final Streams streams;
+    private final WorkBudget work;
+    private final StreamTree tree;
+    private final EntryCursor cursor = new EntryCursor(1);
+    /** In the order of the log. */
+    private final List<Sample> samples = new ArrayList<>();
+
+    private final ArrayDeque<Sample> unused = new ArrayDeque<>();
+    private long sampledTo;
+    private long taken;
+    private int checked;
+    private long checkedVersion;
+
+    public LogSamples(
+            final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final Streams streams) {
+        this.log = log;
+        this.streams = streams;
+        work = new WorkBudget(table.rows(), READS_PER_SLICE);
+        tree = new StreamTree(new StreamReader(log, proposer, work, 0));
+    }
+
+    /** Starts to check the live samples again, if anything has changed. */
+    public void recheck() {
+        if (checked >= samples.size() && checkedVersion != streams.version()) {
+            checked = 0;
+            checkedVersion = streams.version();
+        }
+    }
+
+    /** Does a slice of the work that is due. The table must be ready. Returns false if there is more. */
+    public boolean update(final long commitIndex) {
+        work.onIteration();
+        while (!samples.isEmpty() && samples.get(0).index <= log.baseIndex()) {
+            remove(0);
+        }
+        final LogOffsets offsets = log.offsets();
+        sampledTo = samples.isEmpty() ? offsets.start() : sampledTo;
+        final long spacing = Math.max(LEAST_SPACING_BYTES, (offsets.end() - offsets.start()) / SAMPLES);
+        final long committed = commitIndex > log.baseIndex() ? offsets.near(commitIndex + 1) : 0;
+        while (work.mayRead() && sampledTo + spacing <= committed) {
+            add(spacing);
+        }
+        for (; work.mayRead() && checked < samples.size(); checked++) {
+            final Sample sample = samples.get(checked);
+            sample.isLive = sample.isLive && isLive(sample);
+        }
+        return work.mayRead();
+    }
+
+    private void add(final long spacing) {
+        if (samples.size() == 2 * SAMPLES) {
+            mergeSmallest();
+        }
+        final Sample sample = unused.isEmpty() ? new Sample() : unused.removeLast();
+        final long reads = log.reader().diskReads();
+        try {
+            // A fixed position could always hit the same kind of entry.
+            read(sample, log.offsets().indexAt(sampledTo + nextRandom(spacing)));
+            sample.bytes = spacing;
+            samples.add(sample);
+        } catch (DamagedLogException e) {
+            unused.add(sample); // Those who need the entry report the damage.
+        }
+        sampledTo += spacing;
+        work.addReads(log.reader().diskReads() - reads);
+    }
+
+    /** A move's nodes and rows count as its last copy, because moving that again would write them again. */
+    private void read(final Sample sample, final long index) {
+        sample.index = index;
+        sample.kind = RecordKind.TABLE;
+        sample.isLive = false;
+        for (long at = index; at > Math.max(log.baseIndex(), index - MAX_PATH_ENTRIES); at--) {
+            cursor.seek(at);
+            final LogRecord entry = log.reader().next(cursor);
+            final byte kind = entry.kind();
+            if (at < index && (!entry.hasMore() || (kind != RecordKind.COPY && kind != RecordKind.NODE))) {
+                return;
+            }
+            if (kind != RecordKind.NODE && kind != RecordKind.TABLE) {
+                sample.index = at;
+                sample.kind = kind;
+                sample.isLive = RecordKind.isMessageOrCopy(kind);
+                if (sample.isLive) {
+                    sample.id.set(MessageEntry.ms(entry), MessageEntry.sequence(entry));
+                    sample.nameLength = MessageEntry.nameLength(entry);
+                    sample.name.putBytes(
+                            0, entry.buffer(), LogRecord.HEADER_LENGTH + MessageEntry.NAME_OFFSET, sample.nameLength);
+                }
+                return;
+            }
+        }
+    }
+
+    private boolean isLive(final Sample sample) {
+        if (!streams.find(sample.name, 0, sample.nameLength) || streams.row().oldestIndex > sample.index) {
+            return false;
+        }
+        streams.index().readRoot(streams.row(), tree.root);
+        try {
+            final long rank = tree.withTrimmed(streams.row().trimmed).rankFrom(sample.id);
+            return rank < tree.end() && tree.find(rank) == sample.index;
+        } catch (DamagedLogException e) {
+            return true;
+        }
+    }
+
+    private void mergeSmallest() {
+        int first = 0;
+        for (int i = 1; i + 1 < samples.size(); i++) {
+            first = pairBytes(i) < pairBytes(first) ? i : first;
+        }
+        final long bytes = pairBytes(first);
+        remove(nextRandom(bytes) < samples.get(first).bytes ? first + 1 : first);
+        samples.get(first).bytes = bytes;
+    }
+
+    private long pairBytes(final int first) {
+        return samples.get(first).bytes + samples.get(first + 1).bytes;
+    }
+
+    private void remove(final int position) {
+        unused.add(samples.remove(position));
+        checked -= position < checked ? 1 : 0;
+    }
+
+    /** The same sequence in every run. */
+    private long nextRandom(final long bound) {
+        return Math.multiplyHigh((++taken * 0x9E37_79B9_7F4A_7C15L) >>> 1, 2 * bound);
+    }
+
+    /** All but live messages, the table, and plain entries that are not trimmed. */
+    public long garbageBytes() {
+        long bytes = 0;
+        for (final Sample sample : samples) {
+            final boolean isNeeded =
+                    sample.isLive || (sample.kind == RecordKind.CLIENT && sample.index >= log.firstIndex());
+            bytes += isNeeded || sample.index <= log.baseIndex() ? 0 : sample.bytes;
+        }
+        return Math.max(0, bytes - streams.tableBytes());
+    }
+
+    /** What the cleaner has written to the untrimmed log. The part without samples counts too. */
+    public long copiedBytes() {
+        long bytes = streams.count() == 0 ? 0 : Math.max(0, log.offsets().end() - sampledTo);
+        for (int i = 0; i < samples.size(); i++) {
+            final Sample sample = samples.get(i);
+            bytes += sample.kind == RecordKind.COPY && sample.index >= log.nextFirstIndex() ? sample.bytes : 0;
+        }
+        return bytes;
+    }
+
+    /**
+     * Where cleaning gains most, if a byte of garbage is worth copying {@code price} bytes. Plain entries count as garbage.
+     *
+     * @return an index up to {@code limit}; 0 if no part with at least {@code leastGarbage} is worth it
+     */
+    public long bestEnd(final long limit, final int price, final long leastGarbage) {
+        long garbage = -streams.tableBytes();
+        long live = streams.tableBytes();
+        long bestGain = 0;
+        long best = 0;
+        for (int i = firstUnreleased(); i < samples.size() && samples.get(i).index < limit; i++) {
+            final Sample sample = samples.get(i);
+            live += sample.isLive ? sample.bytes : 0;
+            garbage += sample.isLive ? 0 : sample.bytes;
+            if (garbage >= leastGarbage && price * garbage - live > bestGain) {
+                bestGain = price * garbage - live;
+                best = sample.index + 1;
+            }
+        }
+        return best;
+    }
+
+    /** The index after about this many live bytes, and at least one live sample; {@link Long#MAX_VALUE} if there are fewer. */
+    public long endAfterLive(final long bytes) {
+        long live = 0;
+        for (int i = firstUnreleased(); i < samples.size(); i++) {
+            live += samples.get(i).isLive ? samples.get(i).bytes : 0;
+            if (live > bytes) {
+                return samples.get(i).index + 1;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private int firstUnreleased() {
+        int first = 0;
+        while (first < samples.size() && samples.get(first).index < log.releasedBefore()) {
+            first++;
+        }
+        return first;
+    }
+}
