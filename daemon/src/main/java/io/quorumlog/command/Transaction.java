@@ -47,7 +47,7 @@ public final class Transaction {
     private @Nullable String failure;
     private RequestLimits limits = RequestLimits.SMALL;
     private @Nullable Run run;
-    private boolean wasSlow;
+
     private long activeNs;
     private int appends;
     private int payloadBytes;
@@ -293,13 +293,8 @@ public final class Transaction {
     }
 
     public void onRunEnded() {
-        wasSlow = run != null;
-        run = null;
-    }
 
-    /** Whether it is likely to take several iterations, because of its size or because the connection's last one did. */
-    public boolean mayBeSlow() {
-        return wasSlow || smallLimit() != null;
+        run = null;
     }
 
     /** The limit of a node with little memory that it exceeds; null if there is none. */

@@ -100,7 +100,8 @@ final class TableMemory {
         if (bytes > mostBytes) {
             throw new ExhaustedException("the streams in the log need more than the " + mostBytes / MIB
                     + " MiB of memory that this member has left for them, because a leader had a higher table-bytes"
-                    + " than this member's " + tableBytes + "; give this member as much memory as that leader, and"
+                    + " than this member's " + tableBytes
+                    + " or accepted a large transaction; give this member as much memory as that leader, and"
                     + " start it again. Its data is intact");
         }
         limitBuffers.accept(buffers.within(settings, availableBytes - extraHeapBytes - bytes));

@@ -98,6 +98,7 @@ public final class Replica implements ReplicaPort {
 
     private long nowNs;
 
+    private long progressNs;
     private long seenSeq;
     private long markDeadlineNs = Long.MAX_VALUE;
     /** When the files must show the commit index, for tailers. New records do not postpone it. */
@@ -181,6 +182,7 @@ public final class Replica implements ReplicaPort {
         table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
         log.listen(table);
         log.duringLargeBatch(this::sendProgress);
+        table.rows().duringScans(this::sendProgress);
         assembler = new BatchAssembler(table.memory(), limits);
         proposer = new Proposer(raft, log, table);
         streams = new Streams(log, table, proposer, config.maxEntryBytes());
@@ -321,7 +323,13 @@ public final class Replica implements ReplicaPort {
         }
     }
 
+    /** From its second call in an iteration on, tells the others that this member is busy, not dead. */
     private void sendProgress() {
+        if (progressNs != nowNs) {
+            progressNs = nowNs;
+            return;
+        }
+
         directory
                 .members()
                 .ids()

@@ -166,7 +166,7 @@ final class ReplicaStatus {
 
     private static NodeStatus.Table table(final Streams streams) {
         return streams.isLoaded()
-                ? new NodeStatus.Table(streams.count(), streams.tableBytes(), streams.ownTableBytes())
+                ? new NodeStatus.Table(streams.visibleCount(), streams.tableBytes(), streams.ownTableBytes())
                 : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, streams.ownTableBytes());
     }
 

@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.stream.group.Groups;
@@ -39,6 +40,7 @@ public final class Streams {
     private final Row row = new Row();
     private long majorityTableBytes = Long.MAX_VALUE;
     private int limitingMember;
+    private int countBeforeTransaction;
     private long wallMs;
     private boolean mayExpire;
     /** The size of the table after the last pass of the {@link GroupPruner}. */
@@ -74,6 +76,7 @@ public final class Streams {
             wallMs = wallClockMs;
             mayExpire = isExpiring;
             groups.time(wallClockMs);
+            countBeforeTransaction = count();
         }
     }
 
@@ -105,6 +108,11 @@ public final class Streams {
         return rows.count(StreamRow.TYPE);
     }
 
+    /** Like {@link #count}, without the changes of a transaction that is still running. */
+    public int visibleCount() {
+        return staged.isOpen() ? countBeforeTransaction : count();
+    }
+
     public long tableBytes() {
         return rows.bytes();
     }
@@ -132,9 +140,19 @@ public final class Streams {
         return rows.bytes() < maxTableBytes() - (isNewStream ? maxTableBytes() / 8 : 0);
     }
 
-    /** Whether the selected group may get further pending messages. A large group stops before new streams are refused. */
-    public boolean hasRoomForPending() {
-        return groups.row().pending() < Groups.GUARANTEED_PENDING || rows.bytes() < maxTableBytes() / 32 * 27;
+    /**
+     * How many further pending messages the selected group may get. A large group stops before new streams are refused. Version 0.3
+     * can't serve one at all.
+     */
+    public long roomForPending() {
+        final boolean mayBeLarge = allowsLargeGroups() && rows.bytes() < maxTableBytes() / 32 * 27;
+        return mayBeLarge
+                ? Long.MAX_VALUE
+                : Math.max(0, Groups.GUARANTEED_PENDING - groups.row().pending());
+    }
+
+    public boolean allowsLargeGroups() {
+        return log.level() >= Level.VERSION_0_4;
     }
 
     /** Whether commands that add consumers or pending messages must let the {@link GroupPruner} catch up. */
@@ -286,6 +304,6 @@ public final class Streams {
             visited++;
             expiring += stream.expiresAtMs == 0 ? 0 : 1;
         }
-        return expiring * count() / Math.max(1, visited);
+        return expiring * visibleCount() / Math.max(1, visited);
     }
 }

@@ -32,6 +32,8 @@ public final class RowMap {
     /** A search takes about as long as this many moves to the next row. */
     private static final int SEARCH_STEPS = 8;
 
+    private static final int PROGRESS_ROWS = 8192;
+
     private final PagePool pool;
     /** The IDs of the pages, in the order of their keys. None is empty. */
     private final IntArrayList pages = new IntArrayList();
@@ -56,6 +58,8 @@ public final class RowMap {
     private long bytes;
     private long version;
     private long steps;
+    private int visits;
+    Runnable onProgress = () -> {};
     private int nextCompacted;
 
     RowMap(final NativeMemory memory) {
@@ -124,6 +128,9 @@ public final class RowMap {
     /** Moves {@code row} to the next row. Returns false after the last one. */
     public boolean next(final Row row) {
         steps++;
+        if (++visits % PROGRESS_ROWS == 0) {
+            onProgress.run();
+        }
         return moveTo(row.page, row.slot + 1, row);
     }
 
@@ -322,6 +329,11 @@ public final class RowMap {
             prefixes.removeAt(pages.size() - 1);
             pages.removeAt(pages.size() - 1);
         }
+    }
+
+    /** Sets what runs at intervals while rows are scanned. It must not use the map. */
+    public void duringScans(final Runnable action) {
+        onProgress = action;
     }
 
     public void listen(final @Nullable Listener newListener) {

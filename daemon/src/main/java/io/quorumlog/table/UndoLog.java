@@ -77,6 +77,7 @@ final class UndoLog {
     }
 
     private boolean first() {
+        saved.duringScans(rows.onProgress);
         scratch.putByte(0, TableScan.ALL);
         return saved.findAfter(scratch, 0, 1, old);
     }

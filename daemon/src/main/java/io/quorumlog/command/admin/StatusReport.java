@@ -112,10 +112,10 @@ final class StatusReport {
 
     private void keyspace(final Streams streams) {
         line().append("# Keyspace");
-        if (streams.isLoaded() && streams.count() > 0) {
+        if (streams.isLoaded() && streams.visibleCount() > 0) {
             key("db0")
                     .append("keys=")
-                    .append(streams.count())
+                    .append(streams.visibleCount())
                     .append(",expires=")
                     .append(streams.countExpiring(EXPIRY_SAMPLE))
                     .append(",avg_ttl=0");

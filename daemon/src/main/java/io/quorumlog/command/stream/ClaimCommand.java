@@ -187,7 +187,7 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
         CommandError limit = end > 0 ? Lookups.tableError(streams, isNew) : null;
-        limit = limit == null && claim.isForced ? Lookups.pendingError(streams) : limit;
+        limit = limit == null && claim.isForced ? Lookups.pendingError(streams, end - claim.examined) : limit;
         if (limit != null) {
             return result.error(limit);
         }

@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
@@ -70,12 +71,15 @@ final class Lookups {
     }
 
     /** The error if the selected group can't have more pending messages; otherwise null. */
-    static @Nullable CommandError pendingError(final Streams streams) {
-        return streams.hasRoomForPending()
-                ? tableError(streams, false)
-                : CommandError.limit(
-                        "OOM the group has " + streams.groups().row().pending() + " pending messages, and table-bytes="
-                                + streams.tableLimitText() + " is nearly full; acknowledge some with XACK");
+    static @Nullable CommandError pendingError(final Streams streams, final int more) {
+        if (more <= streams.roomForPending()) {
+            return tableError(streams, false);
+        }
+        final String limit = streams.allowsLargeGroups()
+                ? "table-bytes=" + streams.tableLimitText() + " is nearly full"
+                : "the limit is " + Groups.GUARANTEED_PENDING + " before LEVEL " + Level.VERSION_0_4;
+        return CommandError.limit("OOM the group has " + streams.groups().row().pending() + " pending messages, and "
+                + limit + "; acknowledge some with XACK");
     }
 
     /** The error if there is no memory for a reply of this size; otherwise null. */

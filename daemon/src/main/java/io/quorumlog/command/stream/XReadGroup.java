@@ -183,7 +183,7 @@ public final class XReadGroup extends StreamsRead {
             error = Lookups.tableError(streams, true);
         }
         if (error == null && source.after() == null && !isNoAck && hasNew()) {
-            error = Lookups.pendingError(streams);
+            error = Lookups.pendingError(streams, 1);
         }
         return error;
     }
@@ -208,7 +208,8 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.TAKEN;
         }
         final boolean isSeenDue = selectConsumer();
-        final int most = (int) Math.min(share, groups.row().lag(streams.tree()));
+        final long room = isNoAck || streams.allowsLargeGroups() ? share : Math.min(share, streams.roomForPending());
+        final int most = (int) Math.min(room, groups.row().lag(streams.tree()));
         if (most == 0 && !isSeenDue) {
             return Outcome.TAKEN;
         }

@@ -126,7 +126,7 @@ public final class TransactionCommands {
         }
         if (isStaged) {
             final boolean mustWait = !context.streams().work().mayRead()
-                    || (transaction.mayBeSlow() && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
+                    || (smallLimit != null && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
             return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
         }
         return transaction.appends() == 0

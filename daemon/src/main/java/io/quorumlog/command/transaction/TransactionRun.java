@@ -108,6 +108,9 @@ final class TransactionRun implements Transaction.Run {
                 if (!BOUNDED.contains(request.command())) {
                     maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
                 }
+                if (maxSeconds != Integer.MAX_VALUE && startNs < context.node().nextSlowTransactionNs) {
+                    return Outcome.POLL;
+                }
             }
         }
         final int effectBytes = BatchAppends.effectBytes(transaction);
