@@ -101,6 +101,8 @@ enum Fault {
     WRONG_ADDRESS,
     /** A fault is timed to hit a membership change, or a change to hit a readmission. */
     DISRUPTED_CHANGE,
+    /** A leader pauses or crashes while a transaction is staged. */
+    DISRUPTED_TRANSACTION,
 
     // Clients.
     TRANSFER,

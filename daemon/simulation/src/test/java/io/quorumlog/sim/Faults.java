@@ -258,6 +258,18 @@ final class Faults {
         }
     }
 
+    /** Iterations are a microsecond apart, so without a pause, hardly any request or fault would meet a staged batch. */
+    void onSuspendedTransaction(final SimNode leader) {
+        if (simulation.isHealed() || !random.percent(30) || !simulation.happens(Fault.DISRUPTED_TRANSACTION)) {
+            return;
+        }
+        switch (random.below(30)) {
+            case 0 -> leader.crashAfterEffects(random.below(10));
+            case 1, 2 -> pause(leader, 3 * plan.electionTimeoutNs);
+            default -> pause(leader, random.between(1, plan.heartbeatNs));
+        }
+    }
+
     private boolean disrupts() {
         return plan.membership.changes()
                 && !simulation.isHealed()

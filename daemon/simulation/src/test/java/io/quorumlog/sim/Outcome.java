@@ -116,6 +116,11 @@ enum Outcome {
     MESSAGE_DELIVERED,
     MESSAGE_ACKNOWLEDGED,
     TRANSACTION_COMMITTED,
+    /** A transaction was still staged at the end of an iteration. */
+    TRANSACTION_SUSPENDED,
+    DEPOSED_DURING_TRANSACTION,
+    /** A follower appended a batch that had arrived in parts. */
+    BATCH_ASSEMBLED,
     WATCH_FAILED,
     MESSAGE_READ_IN_LOG_ORDER,
     /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */

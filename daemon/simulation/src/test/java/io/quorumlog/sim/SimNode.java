@@ -1,6 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.codec.ProtocolException;
+import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -25,7 +26,9 @@ import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import io.quorumlog.status.PendingText;
+import io.quorumlog.table.Proposer;
 import io.quorumlog.table.TableLimits;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -593,7 +596,11 @@ final class SimNode implements ReplicaEnvironment {
         try {
             final int length = reader.frameLength(received, 0, frame.length);
             final PeerMessage message = reader.message(received, 0, length);
+            final long lastIndex = log.lastIndex();
             replica.onPeerMessage(from, message);
+            if (message instanceof BatchPart && log.lastIndex() > lastIndex) {
+                simulation.reached(Outcome.BATCH_ASSEMBLED);
+            }
         } catch (final ProtocolException e) {
             if (!damaged) {
                 throw e;
@@ -831,7 +838,13 @@ final class SimNode implements ReplicaEnvironment {
         }
         observe();
         watch.onLog(log);
-        watch.onTable(replica.table());
+        if (hasStagedBatch()) {
+            // The table is ahead of the log until the batch is appended or discarded.
+            simulation.reached(Outcome.TRANSACTION_SUSPENDED);
+            simulation.faults().onSuspendedTransaction(this);
+        } else {
+            watch.onTable(replica.table());
+        }
         watch.onMembership(log.membership(), directory().settled());
         refuseOldMembers();
         checkThatTransfersEnd();
@@ -922,6 +935,12 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
+    public int batchPartBytes() {
+        final boolean mayBeOld = simulation.plan().upgrades || simulation.plan().firstLevel < Level.VERSION_0_4;
+        return mayBeOld ? Integer.MAX_VALUE : WriterPlan.batchPartBytes(simulation.seed());
+    }
+
+    @Override
     public void onTableLost() {
         watch.onTableLost();
     }
@@ -985,6 +1004,9 @@ final class SimNode implements ReplicaEnvironment {
         if (lacksJoin && role != RoleKind.FOLLOWER) {
             throw new BrokenInvariant("NoSecondCluster", "the empty node " + id + " campaigns to bootstrap a cluster");
         }
+        if (role != RoleKind.LEADER && hasStagedBatch()) {
+            simulation.reached(Outcome.DEPOSED_DURING_TRANSACTION);
+        }
         observe(); // What was committed in the role before.
         watch.onRole(role, term);
     }
@@ -997,6 +1019,19 @@ final class SimNode implements ReplicaEnvironment {
 
     boolean runsFirstRelease() {
         return program == Level.FIRST;
+    }
+
+    private boolean hasStagedBatch() {
+        if (!isUp() || !WriterPlan.hasTransactions(simulation.seed())) {
+            return false;
+        }
+        try {
+            final Field proposer = Replica.class.getDeclaredField("proposer");
+            proposer.setAccessible(true);
+            return ((Proposer) proposer.get(replica)).staged().isOpen();
+        } catch (final ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     boolean isTableReady() {

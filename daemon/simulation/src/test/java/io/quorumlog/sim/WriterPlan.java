@@ -61,6 +61,11 @@ record WriterPlan(
         return hasStreams(seed) && seed >= TRANSACTION_BLOCK;
     }
 
+    /** Three in seven stream seeds split batches into parts of 1, 151 or 301 bytes. A part has at least one entry. */
+    static int batchPartBytes(final long seed) {
+        return hasStreams(seed) && seed % 7 < 3 ? 1 + 150 * (int) (seed % 7) : Integer.MAX_VALUE;
+    }
+
     static WriterPlan draw(final long seed, final SimRandom random) {
         final boolean failovers = hasFailovers(seed);
         return new WriterPlan(

@@ -1,6 +1,7 @@
 package io.quorumlog.sim.invariant;
 
 import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.codec.peer.VoteRequest;
@@ -13,6 +14,9 @@ import io.quorumlog.codec.peer.VoteRequest;
 final class PromisesAreDurable extends SimulationInvariant {
     @Override
     void onSend(final ObservedMember member, final int to, final PeerMessage message) {
+        if (message instanceof BatchPart part && part.isEmpty()) {
+            return; // A keep-alive promises nothing, and no receiver adopts its term.
+        }
         if (!member.isHardStateDurable()) {
             throw broken("the term is not durable: " + member + " sends " + message);
         }
