@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.LogCapture;
 import io.quorumlog.net.io.BufferPool;
 import io.quorumlog.net.io.Chunk;
 import io.quorumlog.net.io.NetLimits;
+import io.quorumlog.net.io.NetMemory;
 import io.quorumlog.session.SessionSettings;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -714,6 +716,73 @@ class ClientConnectionTest {
             await().until(() -> node.call(node.loop::clientConnections) == 1);
             send(other, "PING\r\n");
             assertEquals("+PONG\r\n", read(other, 7));
+        }
+    }
+
+    /** Asks for more than the kernel buffers, so that later requests wait until the client reads. */
+    private static void blockReplies(final Socket socket) throws IOException {
+        socket.getOutputStream().write(append(new byte[MEBIBYTE]));
+        assertEquals(":1\r\n", read(socket, 4));
+        send(socket, "READ 1 COUNT 1\r\n".repeat(16));
+    }
+
+    @Test
+    void pipelineThatIsWrittenWholeBeforeAnyReplyIsReadCompletes() throws Exception {
+        final StringBuilder requests = new StringBuilder();
+        final StringBuilder replies = new StringBuilder();
+        for (int i = 1000; i < 2000; i++) {
+            requests.append(" ".repeat(20_000)).append("PING ").append(i).append("\r\n");
+            replies.append("$4\r\n").append(i).append("\r\n");
+        }
+        final List<Thread> senders = new ArrayList<>();
+        final Socket socket = clientWithWindow(1 << 16);
+        try {
+            blockReplies(socket);
+            sendBeside(senders, socket, requests.toString().getBytes(ISO_8859_1));
+            await().atMost(TestNode.PATIENCE).until(() -> !senders.get(0).isAlive());
+            socket.shutdownOutput();
+
+            assertTrue(readAll(socket).endsWith("\0\r\n" + replies));
+        } finally {
+            end(List.of(socket), senders);
+        }
+    }
+
+    @Test
+    void pipelineBeyondTheBufferIsClosedAfterThirtySeconds() throws Exception {
+        final AtomicLong aheadNs = new AtomicLong();
+        node.close();
+        node = new TestNode(1, 0, () -> System.nanoTime() + aheadNs.get());
+        node.call(() -> {
+            final NetMemory all = node.loop.memory();
+            node.loop.limitClients(new NetMemory(
+                    all.maxPeers(),
+                    all.peerInputBytes(),
+                    all.peerOutputBytes(),
+                    all.largeInputBytes(),
+                    all.smallInputBytes(),
+                    4 * MEBIBYTE,
+                    0));
+            return null;
+        });
+        final List<Thread> senders = new ArrayList<>();
+        final Socket socket = clientWithWindow(1 << 16);
+        try (LogCapture log = LogCapture.begin()) {
+            blockReplies(socket);
+            sendBeside(senders, socket, "PING\r\n".repeat(MEBIBYTE).getBytes(ISO_8859_1));
+            await().atMost(TestNode.PATIENCE).until(() -> outputBytes() >= 3 * MEBIBYTE);
+            aheadNs.set(TimeUnit.SECONDS.toNanos(15));
+            for (int i = 0; i < 5; i++) {
+                assertEquals(1, node.call(node.loop::clientConnections));
+                assertTrue(outputBytes() < 4 * MEBIBYTE);
+            }
+
+            aheadNs.set(TimeUnit.SECONDS.toNanos(30));
+            await().atMost(TestNode.PATIENCE).until(() -> node.call(node.loop::clientConnections) == 0);
+            assertTrue(log.lines().toString().contains("read no reply for 30 seconds"), log.lines()::toString);
+            assertEquals(0, outputBytes());
+        } finally {
+            end(List.of(socket), senders);
         }
     }
 }

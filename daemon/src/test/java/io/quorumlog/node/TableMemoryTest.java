@@ -89,7 +89,16 @@ class TableMemoryTest {
         assertTrue(message.contains("table-bytes=268435456 needs twice that much memory"), message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"256, 0, 78, false", "512, 0, 155, true", "512, 120, 180, false", "8192, 0, 78, false"})
+    void largeRequestsNeedHeapThatTheTableLeavesFree(
+            final long containerMib, final long tableMib, final long heapMib, final boolean expected) throws Exception {
+        final TableMemory memory = start(containerMib, tableMib).withHeap(heapMib * MIB, (heapMib - 78) * MIB);
+
+        assertEquals(expected, memory.allowsLargeRequests());
+    }
+
     private static long clientBytes(final NetMemory memory) {
-        return memory.largeInputBytes() + memory.smallInputBytes() + memory.outputBytes();
+        return memory.largeInputBytes() + memory.smallInputBytes() + memory.outputBytes() + memory.pipelineBytes();
     }
 }

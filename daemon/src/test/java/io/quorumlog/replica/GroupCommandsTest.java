@@ -191,7 +191,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void largeChangesOfScatteredMessagesAreSplitOrCutShort() {
+    void largeChangesOfScatteredMessagesAreSplit() {
         deliverSingly(6000);
         final long before = member.log.lastIndex();
         assertEquals(3000, member.number("XGROUP DELCONSUMER s g b"));
@@ -200,8 +200,7 @@ class GroupCommandsTest {
         final List<Integer> left = new ArrayList<>(ids(member.ask("XPENDING s g - + 9000")));
         assertEquals(3000, left.size());
         final List<Integer> history = ids(member.ask("XREADGROUP GROUP g a STREAMS s 0"));
-        assertTrue(history.size() >= 150 && history.size() <= 1000);
-        assertEquals(left.subList(0, history.size()), history);
+        assertEquals(left, history);
 
         final List<Integer> claimed = new ArrayList<>();
         int cursor = 0;
@@ -214,8 +213,7 @@ class GroupCommandsTest {
 
         Collections.shuffle(left, new Random(1));
         final List<Integer> first = ids(member.ask("XCLAIM s g d 0 " + words(left)));
-        assertTrue(first.size() >= 150 && first.size() <= 1000);
-        assertEquals(left.subList(0, first.size()), first);
+        assertEquals(left, first);
         assertEquals(3000, member.number("XACK s g " + words(left) + " " + words(range(1, 7000))));
         member.restart();
         assertEquals("*4 :0 $-1 $-1 *-1", member.ask("XPENDING s g"));
@@ -262,15 +260,19 @@ class GroupCommandsTest {
         expected.addAll(range(1, 500));
         assertEquals(expected, ids(member.ask("XREADGROUP GROUP g a STREAMS s idle t > > >")));
         member.assertError(
-                "ERR XREADGROUP takes at most 1024 streams",
-                "XREADGROUP GROUP g a STREAMS" + " s".repeat(1025) + " >".repeat(1025));
+                "ERR XREADGROUP takes at most 16384 streams",
+                "XREADGROUP GROUP g a STREAMS" + " s".repeat(16_385) + " >".repeat(16_385));
     }
 
     @Test
     void groupWithTooManyPendingMessagesGetsNoMore() {
+        member = start(TableLimits.DEFAULT.withTableBytes(1 << 20));
         member.ask(adds("s", 1, Groups.GUARANTEED_PENDING + 10));
         for (int call = 0; call < Groups.GUARANTEED_PENDING / 1000; call++) {
             member.ask("XREADGROUP GROUP g " + "c".repeat(40) + " STREAMS s >");
+        }
+        for (int i = 0; tableBytes() < 0.86 * (1 << 20); i++) {
+            assertEquals("$3 1-0", member.ask("XADD " + "n".repeat(240) + i + " 1 f v"));
         }
         member.assertError("OOM the group has 100000 pending messages", READ);
         member.assertError("OOM the group has 100000 pending messages", "XCLAIM s g a 0 100001 FORCE");
@@ -278,7 +280,7 @@ class GroupCommandsTest {
         member.assertError("ERR the reply would exceed 4 MiB", "XINFO STREAM s FULL COUNT 0");
         assertEquals(List.of(7), ids(member.ask("XCLAIM s g a 0 7")));
         assertEquals(2, member.number("XACK s g 1 2"));
-        assertEquals(List.of(100_001, 100_002), ids(member.ask(READ)));
+        assertEquals(List.of(100_001, 100_002), ids(member.ask("XREADGROUP GROUP g a COUNT 2 STREAMS s >")));
         assertEquals(
                 8, ids(member.ask("XREADGROUP GROUP g a NOACK STREAMS s >")).size());
     }
@@ -287,20 +289,21 @@ class GroupCommandsTest {
     void fullTableRefusesNewConsumersFirstAndStillDrains() {
         member = start(TableLimits.DEFAULT.withTableBytes(8192));
         member.ask(adds("s", 1, 200));
-        member.ask("XGROUP CREATECONSUMER s g a");
+        member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >");
+        // Unlike idle consumers, streams are never dropped.
         for (int i = 0; tableBytes() < 7168; i++) {
-            assertEquals(1, member.number("XGROUP CREATECONSUMER s g c" + i));
+            assertEquals("$3 1-0", member.ask("XADD t" + i + " 1 f v"));
         }
         for (final String creation :
                 List.of("XGROUP CREATECONSUMER s g new", "XGROUP CREATE s h 0", "XREADGROUP GROUP g new STREAMS s >")) {
             member.assertError("OOM streams and groups have filled table-bytes=8192", creation);
         }
-        int delivered = 0;
+        int delivered = 1;
         while (tableBytes() < 8192) {
             assertEquals(List.of(++delivered), ids(member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >")));
         }
         member.assertError("OOM streams and groups", READ);
-        member.assertError("OOM streams and groups", "XCLAIM s g c0 0 1");
+        member.assertError("OOM streams and groups", "XCLAIM s g a 0 1");
         assertEquals(range(1, delivered), ids(member.ask("XREADGROUP GROUP g a STREAMS s 0")));
         assertEquals(delivered, member.number("XACK s g " + words(range(1, delivered))));
         assertEquals(range(delivered + 1, 200), ids(member.ask(READ)));

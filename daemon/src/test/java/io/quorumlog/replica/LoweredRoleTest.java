@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.AccessPolicy;
@@ -90,5 +91,19 @@ class LoweredRoleTest {
 
         assertAnswer("-NOPERM", admin);
         assertEquals(3, leader.log.membership().voters());
+    }
+
+    @Test
+    void onlyAnAdminListsAndUnblocksOtherUsers() {
+        giveAlice(Permission.APPEND);
+        final ReplicaClient blocked = block("ops", "XREAD BLOCK 0 STREAMS s $");
+        assertEquals("+OK :0", leader.ask("AUTH alice secret", "CLIENT UNBLOCK 2"));
+        assertFalse(leader.ask("CLIENT LIST").contains("user=ops"));
+
+        giveAlice(Permission.ADMIN);
+        cluster.run(1);
+        assertTrue(leader.ask("CLIENT LIST").contains("user=ops"));
+        assertEquals(":1", leader.ask("CLIENT UNBLOCK 2"));
+        assertAnswer("*-1", blocked);
     }
 }

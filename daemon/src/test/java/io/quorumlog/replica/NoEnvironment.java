@@ -85,6 +85,11 @@ record NoEnvironment(
     }
 
     @Override
+    public void onGroupPruned(final String report) {
+        notices.add("WARN " + report);
+    }
+
+    @Override
     public void onTrim(final String report) {
         notices.add("INFO " + report);
     }

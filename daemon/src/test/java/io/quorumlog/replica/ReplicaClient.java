@@ -65,8 +65,12 @@ final class ReplicaClient implements ReplyOutput {
         return replies();
     }
 
+    boolean isBusy() {
+        return inputStart < inputEnd || session.isWaiting();
+    }
+
     void await() {
-        for (int i = 0; inputStart < inputEnd || session.isWaiting(); i++) {
+        for (int i = 0; isBusy(); i++) {
             assertTrue(i < MAX_ITERATIONS, "a request is never answered");
             iteration.run();
         }

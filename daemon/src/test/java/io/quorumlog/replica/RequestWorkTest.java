@@ -4,12 +4,12 @@ import static io.quorumlog.replica.GroupReplies.adds;
 import static io.quorumlog.replica.GroupReplies.ids;
 import static io.quorumlog.replica.GroupReplies.range;
 import static io.quorumlog.replica.GroupReplies.words;
+import static io.quorumlog.replica.StreamTransactionTest.each;
 import static io.quorumlog.replica.StreamTransactionTest.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.table.TableLimits;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** No request holds the event loop for long. These tests count work instead of measuring time. */
 class RequestWorkTest {
     private static final int RUNS = 4000;
-    private static final String TOO_SLOW = "-EXECABORT a transaction is limited to 1000000 steps";
 
     private SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT);
+    private int iterations;
 
     /** Gives each pending message a row of its own. The last one belongs to the consumer z. */
     private void deliverSingly() {
@@ -38,18 +38,32 @@ class RequestWorkTest {
         return Collections.nCopies(count, command).toArray(String[]::new);
     }
 
+    /** Returns the replies, and checks the work of each iteration until then. */
+    private String askInSlices(final String... requests) {
+        member.client.send(requests);
+        for (iterations = 0; member.client.isBusy(); iterations++) {
+            final long before = steps();
+            member.iterate();
+            assertTrue(steps() - before < 500_000 && iterations < 10_000, "iteration " + iterations);
+        }
+        return member.client.replies();
+    }
+
+    private String execInSlices(final String... commands) {
+        member.client.send("MULTI");
+        member.ask(commands);
+        return askInSlices("EXEC");
+    }
+
     private long steps() {
         return member.replica.table().rows().steps();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"XINFO STREAM s FULL COUNT 1", "XREADGROUP GROUP g z STREAMS s 0", "XPENDING s g - + 1 z"})
-    void transactionThatSearchesTooMuchIsAborted(final String search) {
+    void transactionThatSearchesMuchIsSpreadOverIterations(final String search) {
         deliverSingly();
-        assertTrue(exec(member.client, times(100, search)).startsWith("*100 "));
-        final long before = steps();
-        assertTrue(exec(member.client, times(1000, search)).startsWith(TOO_SLOW));
-        assertTrue(steps() - before < 1_100_000);
+        assertTrue(execInSlices(times(400, search)).startsWith("*400 "));
     }
 
     @Test
@@ -57,28 +71,29 @@ class RequestWorkTest {
         member.ask(adds("s", 1, 15_000));
         member.ask("XGROUP CREATE s g 0");
         member.ask(times(15, "XREADGROUP GROUP g " + "c".repeat(256) + " STREAMS s >"));
-        assertTrue(exec(member.client, "XPENDING s g - + 15000", "PING").startsWith(TOO_SLOW));
+        assertTrue(exec(member.client, "XPENDING s g - + 10000", "PING").matches("-EXECABORT .* 2048 KiB.*"));
+        final String reply = exec(member.client, "XPENDING s g - + 15000", "XACK s g 1");
+        assertTrue(reply.startsWith("-EXECABORT "), reply);
     }
 
     @Test
     void patternMatchingCounts() {
         IntStream.range(10, 70).forEach(i -> member.ask("XADD " + "n".repeat(250) + i + " 1 f v"));
         final String scan = "SCAN 0 COUNT 100 MATCH *" + "n".repeat(125) + "x";
-        assertTrue(exec(member.client, times(20, scan)).startsWith(TOO_SLOW));
+        assertEquals("*20" + " *2 $1 0 *0".repeat(20), execInSlices(times(20, scan)));
+        assertTrue(iterations >= 5, iterations + " iterations");
     }
 
     @Test
-    void readOfManyHistoriesIsBounded() {
+    void readOfManyHistoriesIsSpreadOverIterations() {
         deliverSingly();
-        final long before = steps();
-        member.assertError(
-                "ERR the request would search too many pending messages",
-                "XREADGROUP GROUP g z STREAMS" + " s".repeat(1000) + " 0".repeat(1000));
+        assertEquals(
+                Collections.nCopies(400, RUNS + 1),
+                ids(askInSlices("XREADGROUP GROUP g z STREAMS" + " s".repeat(400) + " 0".repeat(400))));
         // This consumer has no history until the request has delivered to it.
-        final String reply =
-                member.ask("XREADGROUP GROUP g new STREAMS s" + " s".repeat(999) + " >" + " 0".repeat(999));
-        assertEquals(RUNS + 2, ids(reply).get(1));
-        assertTrue(steps() - before < 2_000_000);
+        assertEquals(
+                Collections.nCopies(400, RUNS + 2),
+                ids(askInSlices("XREADGROUP GROUP g new STREAMS" + " s".repeat(400) + " >" + " 0".repeat(399))));
     }
 
     @ParameterizedTest
@@ -99,13 +114,16 @@ class RequestWorkTest {
 
     @Test
     @Tag("slow")
-    void reportOnTooManyConsumersIsRefused() {
+    void consumersAreListedUpToALimit() {
+        member = new SingleMember(8 << 20, TableLimits.DEFAULT.withLargeRequests(true));
         member.ask("XADD s 1 f v", "XGROUP CREATE s g 0", "XREADGROUP GROUP g z STREAMS s >");
-        member.ask(IntStream.range(0, 65_000)
-                .mapToObj(i -> "XGROUP CREATECONSUMER s g " + i)
-                .toArray(String[]::new));
-        for (final String report : List.of("XPENDING s g", "XINFO CONSUMERS s g", "XINFO STREAM s FULL")) {
-            assertTrue(member.ask(report).matches("-ERR the reply would take too long.* consumers"), report);
+        member.ask(each(149_999, i -> "XGROUP CREATECONSUMER s g " + i));
+        assertEquals(1 + 150_000, member.ask("XINFO CONSUMERS s g").split(" name ", -1).length);
+
+        member.ask("XGROUP CREATECONSUMER s g last");
+        assertEquals("*4 :1 $3 1-0 $3 1-0 *1 *2 $1 z $1 1", member.ask("XPENDING s g"));
+        for (final String report : List.of("XINFO CONSUMERS s g", "XINFO STREAM s FULL")) {
+            member.assertError("ERR the reply would exceed 150000 entries", report);
         }
     }
 
@@ -127,33 +145,26 @@ class RequestWorkTest {
         member.ask(times(3, read + " >".repeat(names.size())));
         member.restart();
 
-        final long lastIndex = member.log.lastIndex();
         member.client.send(read + " 0".repeat(names.size()));
         member.iterate();
         member.iterate();
-        assertEquals(lastIndex, member.log.lastIndex());
-        member.client.await();
-        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), ids(member.client.replies()));
+        assertEquals("", member.client.replies());
+        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), ids(member.ask()));
     }
 
     @Test
-    void readOfManyStreamsLeavesSomeForTheNextCall() {
+    void readOfManyStreamsServesAllOverSeveralIterations() {
         final List<Integer> names = range(1, 300);
         createGroupsWithUnreadNodes(names);
         final String read = "XREADGROUP GROUP g c STREAMS " + words(names) + " >".repeat(names.size());
-        final List<Integer> delivered = new ArrayList<>(ids(member.ask(read)));
-        assertEquals(128, delivered.size());
-        delivered.addAll(ids(member.ask(read, read)));
-        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), delivered);
+        member.client.send(read);
+        member.iterate();
+        assertEquals("", member.client.replies());
+        assertEquals(names.stream().map(name -> 100 * name + 15).toList(), ids(member.ask()));
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID",
-                "XREADGROUP GROUP g c STREAMS s 0",
-                "XREADGROUP GROUP h c STREAMS s >"
-            })
+    @ValueSource(strings = {"XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID", "XREADGROUP GROUP h c STREAMS s >"})
     void commandEndsEarlyIfItsNodesDoNotFitTheCache(final String command) {
         member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 2, 32));
         member.ask(adds("s", 1, 2000));

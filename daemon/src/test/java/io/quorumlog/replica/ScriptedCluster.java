@@ -3,8 +3,10 @@ package io.quorumlog.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.agrona.MutableDirectBuffer;
@@ -45,6 +48,8 @@ final class ScriptedCluster {
     final List<Member> members = new ArrayList<>();
 
     private final Membership membership;
+    private final int fileBytes;
+    private final IntFunction<TableLimits> limits;
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_ENTRY_BYTES));
     private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[512 * 1024]);
     private long wallMs = 1_700_000_000_000L;
@@ -55,6 +60,21 @@ final class ScriptedCluster {
 
     /** Bootstraps a cluster. {@code handshake} changes what the members first say about themselves. */
     ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
+        this(size, handshake, FILE_BYTES, id -> LIMITS);
+    }
+
+    /** With the limits of each member by its ID. */
+    ScriptedCluster(final int size, final int fileBytes, final IntFunction<TableLimits> limits) {
+        this(size, UnaryOperator.identity(), fileBytes, limits);
+    }
+
+    private ScriptedCluster(
+            final int size,
+            final UnaryOperator<MemberSettings> handshake,
+            final int fileBytes,
+            final IntFunction<TableLimits> limits) {
+        this.fileBytes = fileBytes;
+        this.limits = limits;
         membership = Membership.of(IntStream.rangeClosed(1, size).toArray());
         membership.ids().forEach(id -> members.add(new Member(id, membership)));
         connect(members, handshake);
@@ -239,9 +259,13 @@ final class ScriptedCluster {
         MemberAddresses addresses = new FakeAddresses();
         /** Runs after each frame that the member has received. */
         Runnable afterFrame = () -> {};
+        /** The parts of large batches that have arrived, without empty ones. */
+        int batchParts;
+        /** The number of the part that is lost; 0 for none. */
+        int lostPart;
 
         final FakeDisk disk = new FakeDisk();
-        final MemoryRecordStream stream = new MemoryRecordStream(FILE_BYTES);
+        final MemoryRecordStream stream = new MemoryRecordStream(fileBytes);
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
         private final Membership configured;
@@ -276,7 +300,7 @@ final class ScriptedCluster {
                     id,
                     "test",
                     "fsync");
-            environment = new NoEnvironment(true, disk, new ArrayList<>(), LIMITS);
+            environment = new NoEnvironment(true, disk, new ArrayList<>(), limits.apply(id));
             replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
             client = new ReplicaClient(replica, () -> run(1));
         }
@@ -303,7 +327,11 @@ final class ScriptedCluster {
                 if (reachable.contains(frame.from())) {
                     final UnsafeBuffer buffer = new UnsafeBuffer(frame.bytes());
                     final int length = reader.frameLength(buffer, 0, buffer.capacity());
-                    replica.onPeerMessage(frame.from().id, reader.message(buffer, 0, length));
+                    final PeerMessage message = reader.message(buffer, 0, length);
+                    if (message instanceof BatchPart part && !part.isEmpty() && ++batchParts == lostPart) {
+                        continue;
+                    }
+                    replica.onPeerMessage(frame.from().id, message);
                     afterFrame.run();
                 }
             }

@@ -19,21 +19,22 @@ class StreamRequestTest {
 
     @Test
     void commandsTakeThousandsOfWords() {
-        final SingleMember member = new SingleMember(4 << 20, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 32));
+        final SingleMember member = new SingleMember(
+                4 << 20, SingleMember.SMALL_LIMITS.withStreams(1 << 20, 4, 32).withLargeRequests(true));
 
         assertEquals("$3 1-0", member.ask("XADD a 1 " + words(16_380, "f")));
         assertTrue(member.ask("XRANGE a - +").endsWith("$6 f16379 $6 f16380"));
         assertEquals("$6 1999-0 $6 1999-0", member.ask("XADD b 1999 f v", "XADD k1999 1999 f v"));
         assertEquals(1, member.number("XDEL b " + words(2000, "")));
         assertEquals(1, member.number("EXISTS " + words(2000, "k")));
-        assertTrue(member.ask("XREAD STREAMS " + words(1023, "k") + " k1999" + " 0".repeat(1024))
+        assertTrue(member.ask("XREAD STREAMS " + words(16_383, "k") + " k1999" + " 0".repeat(16_384))
                 .contains("k1999"));
         member.assertError(
-                "ERR XREAD takes at most 1024 streams", "XREAD STREAMS " + words(1025, "k") + " 0".repeat(1025));
+                "ERR XREAD takes at most 16384 streams", "XREAD STREAMS " + words(16_385, "k") + " 0".repeat(16_385));
         assertEquals(1, member.number("DEL " + words(2000, "k")));
 
-        member.assertError("ERR this 'xdel' request of 16385 words is too large", "XDEL a " + words(16_383, ""));
-        member.assertError("ERR this 'xadd' request of 2003 words", "XADD a 2 " + words(2000, "x".repeat(1000)));
+        member.assertError("ERR this 'xdel' request of 150001 words is too large", "XDEL a " + words(149_999, ""));
+        member.assertError("ERR this 'xadd' request of 2003 words", "XADD a 2 " + words(2000, "x".repeat(4200)));
         assertEquals(1, member.number("XLEN a"));
     }
 
@@ -90,5 +91,13 @@ class StreamRequestTest {
             entries += sent;
         }
         assertEquals(20, entries);
+    }
+
+    @Test
+    void smallNodeHoldsAMebibyteOfWords() {
+        final SingleMember member = new SingleMember(4 << 20, TableLimits.DEFAULT);
+
+        assertEquals(0, member.number("XDEL a " + words(50_000, "")));
+        member.assertError("ERR this 'xadd' request of 2003 words", "XADD a 2 " + words(2000, "x".repeat(1000)));
     }
 }

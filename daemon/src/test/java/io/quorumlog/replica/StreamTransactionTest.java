@@ -8,7 +8,6 @@ import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +34,7 @@ class StreamTransactionTest {
         return exec(member.client, commands);
     }
 
-    private static String[] each(final int count, final IntFunction<String> command) {
+    static String[] each(final int count, final IntFunction<String> command) {
         return IntStream.rangeClosed(1, count).mapToObj(command).toArray(String[]::new);
     }
 
@@ -142,7 +141,6 @@ class StreamTransactionTest {
     @Test
     void transactionBeyondALimitChangesNothing() {
         member.ask(each(5000, i -> "XADD a " + i + " f v"));
-        final String ids = IntStream.rangeClosed(2, 5000).mapToObj(i -> " " + i).collect(Collectors.joining());
         final String large = "x".repeat(200_000);
 
         assertAborted("1000 commands", each(1001, i -> "XADD a * f v"));
@@ -150,11 +148,17 @@ class StreamTransactionTest {
         assertAborted("128 KiB", each(600, i -> i == 1 ? "DEL a" : "XADD " + "n".repeat(200) + i + " * f v"));
         member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a staged batch keeps.
         assertAborted("128 KiB", each(600, i -> i == 1 ? "FLUSHALL" : "XADD " + "n".repeat(200) + i + " * f v"));
-        assertAborted("400 KiB", "XDEL a" + ids);
-        member.ask("XADD " + "n".repeat(256) + " 1 f v");
-        assertAborted("1000000 steps", each(258, i -> i == 1 ? "DEL a" : "SCAN 0 MATCH " + "?".repeat(500)));
+        // Each read makes the transaction write the index nodes that it has changed.
+        assertAborted(
+                "400 KiB",
+                each(
+                        1000,
+                        i -> i % 2 == 0
+                                ? "XRANGE a 1 1"
+                                : "XDEL a " + i + " " + (i + 1000) + " " + (i + 2000) + " " + (i + 3000) + " "
+                                        + (i + 4000)));
         assertAborted("2048 KiB", each(10, i -> "XREAD STREAMS" + " a".repeat(500) + " 0".repeat(500)));
-        assertEquals(6101, member.replica.sessions().appendsTotal());
+        assertEquals(6100, member.replica.sessions().appendsTotal());
     }
 
     @Test
@@ -175,23 +179,23 @@ class StreamTransactionTest {
     }
 
     @Test
-    void transactionThatReadsMuchTakesSeveralAttemptsUpToALimit() {
+    void transactionThatReadsMuchCompletes() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
         member.ask(each(8000, i -> "XADD a " + i + " f v"));
         final IntFunction<String> absent = i -> " " + 2 * i + "-1";
 
         assertEquals("*2 $6 8001-0 :0", exec("XADD a 8001 f v", "XDEL a" + String.join("", each(500, absent))));
-        assertAborted("2048 index nodes", "XADD a 8002 f v", "XDEL a" + String.join("", each(3500, absent)));
+        assertEquals("*2 $6 8002-0 :0", exec("XADD a 8002 f v", "XDEL a" + String.join("", each(3500, absent))));
     }
 
     @Test
-    void longReplyShowsItsSnapshotAndHoldsUpLaterRequests() {
+    void longReplyShowsItsSnapshotAndHoldsUpLaterReplies() {
         final String value = "x".repeat(50_000);
         member.ask("XADD a 1 f " + value);
         member.client.acceptUpTo(2000);
         member.client.send("MULTI", "XRANGE a - +", "DEL a", "EXEC", "XADD b 1 f v");
         member.idle(1);
-        assertEquals(":0", member.connect().ask("DBSIZE"));
+        assertEquals(":0 :1", member.connect().ask("EXISTS a", "EXISTS b"));
 
         member.client.acceptUpTo(Long.MAX_VALUE);
         assertEquals("+OK +QUEUED +QUEUED *2 *1 *2 $3 1-0 *2 $1 f $50000 " + value + " :1 $3 1-0", member.ask());
@@ -269,7 +273,7 @@ class StreamTransactionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 20_000})
+    @ValueSource(ints = {0, 150_000})
     void watchThatIsRefusedBeforeItRunsFailsTheExec(final int keys) {
         member.assertError("", "WATCH" + " a".repeat(keys));
         assertEquals("*-1", exec("XADD a 1 f v"));
@@ -277,16 +281,16 @@ class StreamTransactionTest {
     }
 
     @Test
-    void transactionThatCannotBeUndoneIsNotRetried() {
+    void transactionThatCannotBeUndoneMayPause() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
         member.ask(each(2000, i -> "XADD a " + i + " f v"));
         member.ask(each(1100, i -> "XADD b IDMP " + i + " 1 * f v")); // More rows than a staged batch keeps.
-        assertAborted("separate transactions", "DEL b", "XDEL a" + String.join("", each(500, i -> " " + 2 * i + "-1")));
-        assertEquals(1100, member.number("XLEN b"));
+        assertEquals("*2 :1 :0", exec("DEL b", "XDEL a" + String.join("", each(500, i -> " " + 2 * i + "-1"))));
+        assertEquals(0, member.number("XLEN b"));
     }
 
     @Test
-    void transactionThatIsRetriedDoesNotFailItsOwnWatch() {
+    void transactionThatPausesDoesNotFailItsOwnWatch() {
         member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withStreams(1 << 20, 2, 4));
         member.ask(each(2000, i -> "XADD a " + i + " f v"));
         member.ask("XADD b 1 f v", "WATCH b");

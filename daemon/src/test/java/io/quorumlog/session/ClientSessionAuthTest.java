@@ -35,7 +35,8 @@ class ClientSessionAuthTest {
                     + " time\r\n";
     private static final String WRONGPASS = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
 
-    private static final Set<Command> FOR_STRANGERS = EnumSet.of(Command.AUTH, Command.HELLO, Command.QUIT);
+    private static final Set<Command> FOR_STRANGERS =
+            EnumSet.of(Command.AUTH, Command.HELLO, Command.QUIT, Command.RESET);
     /** What changes nothing. */
     private static final Set<Command> FOR_READERS = EnumSet.of(
             Command.READ,
@@ -75,6 +76,8 @@ class ClientSessionAuthTest {
             Command.XINFO,
             Command.XPENDING,
             Command.SCAN,
+            Command.KEYS,
+            Command.TIME,
             Command.EXISTS,
             Command.TYPE,
             Command.DBSIZE,
@@ -103,6 +106,8 @@ class ClientSessionAuthTest {
             Command.UNLINK,
             Command.EXPIRE,
             Command.PEXPIRE,
+            Command.EXPIREAT,
+            Command.PEXPIREAT,
             Command.PERSIST);
     private static final Set<Command> FOR_ADMINS = EnumSet.of(
             Command.TRANSFER,
@@ -236,6 +241,12 @@ class ClientSessionAuthTest {
             users.put("admin", gone);
             guard(AccessPolicy.Anonymous.NONE);
         }
+    }
+
+    @Test
+    void resetLogsOut() {
+        assertEquals(
+                "+RESET\r\n" + NOAUTH, client("admin").line("RESET", "PING").replies());
     }
 
     // What a stranger learns.

@@ -39,7 +39,7 @@ class ClientSessionErrorTest {
                 "CLIENT             | -ERR wrong number of arguments for 'client'",
                 "SELECT             | -ERR wrong number of arguments for 'select'",
                 "QUIT now           | -ERR wrong number of arguments for 'quit'",
-                "CLIENT LIST        | -ERR unknown subcommand 'LIST' for 'client'",
+                "CLIENT KILL        | -ERR unknown subcommand 'KILL' for 'client'",
                 "SELECT 1           | -ERR index must be 0, the only database, not '1'",
                 "SELECT x           | -ERR index must be 0, the only database, not 'x'",
                 "SELECT 00          | -ERR index must be 0, the only database, not '00'",

@@ -64,12 +64,22 @@ class StatusReportTest {
             member_3:peer=[::1]:5503,client=[::1]:6503,connected=yes,match_index=4,last_contact_ms=17,speaks=1,tls=yes
             """;
 
-    private static final String SERVER = "# Server\nredis_version:7.0.0\nredis_mode:standalone\n";
+    private static final String SERVER = "# Server\nredis_version:7.0.0\nredis_mode:standalone\narch_bits:64\n";
     private static final String REPLICATION = """
             # Replication
             loading:0
             role:master
             connected_slaves:1
+            slave0:ip=::1,port=6503,state=online,offset=4,lag=0
+            master_repl_offset:2
+            """;
+    private static final String FOR_TOOLS = """
+            # Clients
+            connected_clients:7
+            blocked_clients:0
+            # Cluster
+            cluster_enabled:0
+            # Keyspace
             """;
 
     private final FakeLog log = new FakeLog().leads(7).entry(1, "a").noOp(7).commit(1);
@@ -83,12 +93,14 @@ class StatusReportTest {
     }
 
     @Test
-    void statusShowsAllSectionsAndInfoTwoMoreAtItsEnd() {
+    void statusShowsAllSectionsAndInfoMoreAtItsEnd() {
         client.line("STATUS", "STATUS all", "info", "INFO everything");
 
         final String status = NODE + LOG + TRAFFIC + MEMBERS;
         assertEquals(
-                bulk(status).repeat(2) + bulk(status + SERVER + REPLICATION).repeat(2), client.replies());
+                bulk(status).repeat(2)
+                        + bulk(status + SERVER + FOR_TOOLS + REPLICATION).repeat(2),
+                client.replies());
     }
 
     @Test
@@ -118,7 +130,7 @@ class StatusReportTest {
 
     @Test
     void sectionsAreChosenByNameAndUnknownOnesLeftOut() {
-        client.line("STATUS log", "STATUS members Traffic", "INFO server", "INFO keyspace", "STATUS server");
+        client.line("STATUS log", "STATUS members Traffic", "INFO server", "INFO modules", "STATUS server");
 
         assertEquals(bulk(LOG) + bulk(TRAFFIC + MEMBERS) + bulk(SERVER) + "$0\r\n\r\n".repeat(2), client.replies());
     }
@@ -154,7 +166,7 @@ class StatusReportTest {
 
         assertEquals(
                 bulk(MEMBERS.replace("tls=yes", "tls=yes,role=learner"))
-                        + bulk(REPLICATION.replace("slaves:1", "slaves:0")),
+                        + bulk(REPLICATION.replace("slaves:1", "slaves:0").replaceAll("slave0.*\n", "")),
                 client.replies());
     }
 
@@ -170,5 +182,12 @@ class StatusReportTest {
                                 + "master_link_status:down\nconnected_slaves:0\n")
                         + "*2\r\n:1\r\n:" + log.speaks[0] + "\r\n",
                 client.replies());
+    }
+
+    @Test
+    void persistenceSaysThatNothingIsLoading() {
+        assertEquals(
+                bulk("# Persistence\nloading:0"),
+                client.line("INFO persistence").replies());
     }
 }

@@ -29,7 +29,7 @@ class PeerFramePropertyTest {
     /** Year 9999. */
     private static final long LATEST_MS = 253_402_300_799_999L;
     /** By kind; 0 for one that this version does not know. */
-    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 0};
+    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 50, 0};
 
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_PAYLOAD));
 
@@ -81,7 +81,7 @@ class PeerFramePropertyTest {
             return frame.getLong(24) < 0 || frame.getLong(24) > LATEST_MS;
         }
         // Random bytes are no record: a length that fits, and then a kind, a version and an index.
-        return kind == 4 && frame.capacity() > 50 || kind == 8;
+        return (kind == 4 || kind == 12) && frame.capacity() > 50 || kind == 8;
     }
 
     private static void assertFields(final ByteBuffer frame, final PeerMessage message) {
@@ -119,6 +119,9 @@ class PeerFramePropertyTest {
             assertEquals(frame.getLong(40), entries.round());
             assertEquals((frame.getShort(48) & 1) != 0, entries.endsBlankness());
             assertFalse(entries.entries().next());
+        } else if (message instanceof BatchPart part) {
+            assertEquals(frame.getLong(16), part.prevIndex());
+            assertTrue(part.isEmpty());
         } else if (message instanceof AppendReply reply) {
             final int flags = frame.getShort(56);
             assertEquals(frame.getLong(16), reply.matchIndex());
@@ -127,6 +130,7 @@ class PeerFramePropertyTest {
             assertEquals(frame.getLong(40), reply.conflictIndex());
             assertEquals(frame.getLong(48), reply.conflictTerm());
             assertEquals((flags & 1) != 0, reply.isRefused());
+            assertEquals((flags & 64) != 0, reply.isLowOnMemory());
             assertEquals((flags & 2) != 0, reply.isBlank());
         } else if (message instanceof ReadIndexMessage read) {
             assertEquals(frame.getLong(16), read.id());

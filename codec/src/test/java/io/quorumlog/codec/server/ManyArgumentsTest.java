@@ -32,6 +32,7 @@ class ManyArgumentsTest {
 
     @Test
     void argumentsOfAStreamCommandAreFoundInAnyOrder() {
+        parser.holdLongLists(8 << 20);
         for (final int count : new int[] {MAX_STREAM_ARGUMENTS, MAX_ARGUMENTS + 1, MAX_ARGUMENTS + 2, 10_002}) {
             assertEquals(Result.REQUEST, parse("xdel", count));
             assertEquals(count, parser.request().argumentCount());
@@ -46,6 +47,7 @@ class ManyArgumentsTest {
 
     @Test
     void longerStreamCommandIsSkipped() {
+        parser.holdLongLists(8 << 20);
         assertEquals(Result.OVERSIZE, parse("XDEL", MAX_STREAM_ARGUMENTS + 1));
         assertEquals(Command.XDEL, parser.request().command());
         assertEquals(Result.REQUEST, parse("COMMAND", MAX_ARGUMENTS));
@@ -63,5 +65,12 @@ class ManyArgumentsTest {
     void keysOfALineAreNeverMerged(final int keys, final Result expected) {
         final byte[] line = ("DEL" + " k".repeat(keys) + "\r\n").getBytes(US_ASCII);
         assertEquals(expected, parser.parse(new UnsafeBuffer(line), 0, line.length));
+    }
+
+    @Test
+    void longListIsSkippedUnlessItsBytesAreAllowed() {
+        assertEquals(Result.OVERSIZE, parse("XDEL", 100_000));
+        parser.holdLongLists(8 << 20);
+        assertEquals(Result.REQUEST, parse("XDEL", 100_000));
     }
 }

@@ -33,7 +33,7 @@ class RequestParserTest {
                 arguments("*01\r\n", "invalid multibulk length"),
                 arguments("*1\n", "invalid multibulk length"),
                 arguments("*1\r\r\n", "invalid multibulk length"),
-                arguments("*1048577\r\n", "invalid multibulk length"),
+                arguments("*4194305\r\n", "invalid multibulk length"),
                 arguments("*4294967297\r\n", "invalid multibulk length"),
                 arguments("*99999999999999999999", "invalid multibulk length"),
                 arguments("*1\r\n+PING\r\n", "expected '$', got '+'"),

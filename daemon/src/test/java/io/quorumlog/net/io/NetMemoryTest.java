@@ -46,6 +46,7 @@ class NetMemoryTest {
                     + memory.largeInputBytes()
                     + memory.smallInputBytes()
                     + memory.outputBytes()
+                    + memory.pipelineBytes()
                     + 2 * NetLimits.CACHED_BYTES;
             assertTrue(sum < mebibytes * MEBIBYTE, memory.toString());
             assertTrue(memory.largeInputBytes() >= 2L * maxEntryBytes, memory.toString());
@@ -58,7 +59,17 @@ class NetMemoryTest {
 
         // A million short replies.
         assertTrue(memory.outputBytes() >= 12 * MEBIBYTE, memory.toString());
-        assertEquals(memory, NetMemory.of(settings(2, 1 << 20), 1024 * MEBIBYTE));
+        // Further memory goes only to pipelines.
+        assertEquals(
+                new NetMemory(
+                        memory.maxPeers(),
+                        memory.peerInputBytes(),
+                        memory.peerOutputBytes(),
+                        memory.largeInputBytes(),
+                        memory.smallInputBytes(),
+                        memory.outputBytes(),
+                        128 * MEBIBYTE),
+                NetMemory.of(settings(2, 1 << 20), 1024 * MEBIBYTE));
     }
 
     @Test

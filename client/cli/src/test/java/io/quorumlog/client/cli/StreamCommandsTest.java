@@ -259,4 +259,36 @@ class StreamCommandsTest {
                 new Result(1, "1-0\tf\tv\n", "client: the stream was deleted or replaced after message 1-0\n"),
                 run("", "xtail", "s", "0", "--skip-trimmed"));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void quotesOnStandardInputAreResolvedOnce(boolean isEscaped) {
+        List<String> fields = Collections.synchronizedList(new ArrayList<>());
+        node.script((words, session) -> {
+            if (words.get(0).equals("xadd")) {
+                fields.add(String.join("|", words.subList(3, words.size())));
+                session.reply(bulk("1-0"));
+            }
+            return words.get(0).equals("xadd");
+        });
+        String input = """
+                xadd s * note "hello big world"
+                xadd s * 'tis {"a":1}
+                xadd s * 'a b' -- "c d"
+                xadd s * f "--" g ''
+                xadd s * "a\\tb" "c\\\\n"
+                xadd s * f a\\tb
+                """;
+
+        assertEquals(new Result(0, "1-0\n".repeat(6), ""), isEscaped ? run(input, "--escaped") : run(input));
+        assertEquals(
+                List.of(
+                        "note|hello big world",
+                        "'tis|{\"a\":1}",
+                        "a b|\"c d\"",
+                        "f|--|g|",
+                        "a\tb|c\\n",
+                        isEscaped ? "f|a\tb" : "f|a\\tb"),
+                fields);
+    }
 }
