@@ -121,9 +121,9 @@ public final class ReplyPlan implements ReplyOutput {
     public Result asListing(final Result result) {
         work.addSteps(bytes() / BYTES_PER_STEP);
         return !expect(0)
-                ? result.error("ERR the reply would exceed "
+                ? result.error(CommandError.limit("ERR the reply would exceed "
                         + (isOverfull() ? maxBytes / RequestLimits.MIB + " MiB" : MAX_LISTED + " entries")
-                        + "; ask for fewer entries, or delete unused groups and consumers")
+                        + "; ask for fewer entries, or delete unused groups and consumers"))
                 : result.plan(this);
     }
 

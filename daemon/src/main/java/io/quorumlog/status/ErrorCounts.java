@@ -24,7 +24,8 @@ public final class ErrorCounts {
             "EXPIRED",
             "OOM",
             "NOGROUP",
-            "BUSYGROUP");
+            "BUSYGROUP",
+            "UNBLOCKED");
 
     private final long[] counts = new long[CODES.size()];
 

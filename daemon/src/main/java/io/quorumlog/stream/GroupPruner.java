@@ -42,6 +42,9 @@ public final class GroupPruner implements BackgroundTask {
 
     private boolean isCounting;
     private long startMs;
+    /** The smallest size of the table in this round. Clients may refill it before the round ends. */
+    private long lowestBytes;
+
     private int leastBits;
     private int reports;
     private long notBeforeNs = Long.MIN_VALUE;
@@ -69,6 +72,7 @@ public final class GroupPruner implements BackgroundTask {
             isCounting = true;
             startMs = groups.nowMs();
             reports = 0;
+            lowestBytes = streams.tableBytes();
             Arrays.fill(idleBytes, 0);
             scan.start();
         }
@@ -80,6 +84,7 @@ public final class GroupPruner implements BackgroundTask {
             step(nowNs);
         } while (--rowsLeft > 0 && streams.work().mayRead() && isBusy());
         streams.writer().endBatch();
+        lowestBytes = Math.min(lowestBytes, streams.tableBytes());
     }
 
     private boolean isDue(final long nowNs) {
@@ -132,7 +137,7 @@ public final class GroupPruner implements BackgroundTask {
             isCounting = false;
             scan.start();
         } else {
-            streams.prunedBytes = streams.tableBytes();
+            streams.prunedBytes = Math.min(lowestBytes, streams.tableBytes());
             seenVersion = streams.version();
             notBeforeNs = nowNs + PAUSE_NS;
         }

@@ -1,6 +1,5 @@
 package io.quorumlog.codec.server;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,11 +13,14 @@ public final class QuotedWords {
     private static final String ESCAPED = "\n\r\t\b\007";
 
     private final byte[] line;
+    private final byte[] text;
+    private int length;
     private int position;
     private boolean isQuoted;
 
     public QuotedWords(final byte[] line) {
         this.line = line;
+        text = new byte[line.length];
     }
 
     public boolean hasNext() {
@@ -29,13 +31,13 @@ public final class QuotedWords {
     }
 
     public byte[] next() {
-        final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        isQuoted = isQuote(line[position]) && readQuoted(text);
+        length = 0;
+        isQuoted = isQuote(line[position]) && readQuoted();
         final int start = position;
         while (!endsWord(position)) {
             position++;
         }
-        return isQuoted ? text.toByteArray() : Arrays.copyOfRange(line, start, position);
+        return isQuoted ? Arrays.copyOf(text, length) : Arrays.copyOfRange(line, start, position);
     }
 
     /** Whether the last word was in quotes. */
@@ -52,18 +54,18 @@ public final class QuotedWords {
         return character == '"' || character == '\'';
     }
 
-    private boolean readQuoted(final ByteArrayOutputStream text) {
+    private boolean readQuoted() {
         final byte quote = line[position];
         int at = position + 1;
         while (at < line.length && line[at] != quote) {
             if (line[at] != '\\' || at + 1 == line.length || (quote == '\'' && line[at + 1] != quote)) {
-                text.write(line[at++]);
+                add(line[at++]);
             } else if (line[at + 1] == 'x' && hex(at + 2) >= 0 && hex(at + 3) >= 0) {
-                text.write(16 * hex(at + 2) + hex(at + 3));
+                add(16 * hex(at + 2) + hex(at + 3));
                 at += 4;
             } else {
                 final int known = ESCAPES.indexOf(line[at + 1]);
-                text.write(known < 0 ? line[at + 1] : ESCAPED.charAt(known));
+                add(known < 0 ? line[at + 1] : ESCAPED.charAt(known));
                 at += 2;
             }
         }
@@ -78,5 +80,9 @@ public final class QuotedWords {
 
     private boolean endsWord(final int at) {
         return at == line.length || line[at] == ' ' || line[at] == '\t';
+    }
+
+    private void add(final int character) {
+        text[length++] = (byte) character;
     }
 }

@@ -81,7 +81,8 @@ final class GroupInfo {
                     .putLong(list.pending())
                     .putLong(groups.idleMs(list.seenMs()));
         }
-        final ByteBuffer rows = ByteBuffer.wrap(Arrays.copyOf(scratch.array(), scratch.position()));
+        final ByteBuffer rows = ByteBuffer.wrap(
+                Arrays.copyOfRange(scratch.array(), scratch.arrayOffset(), scratch.arrayOffset() + scratch.position()));
         out.add(context -> writeConsumer(rows, context.replies()), ReplyPlan.PART_BYTES + rows.capacity());
     }
 
