@@ -49,6 +49,7 @@ public final class Transaction {
     private @Nullable Run run;
 
     private long activeNs;
+    private int spills;
     private int appends;
     private int payloadBytes;
     private int commands;
@@ -73,6 +74,7 @@ public final class Transaction {
         memory = node.transactionMemory(mayAppend);
         isOpen = true;
         isSupported = supported;
+        spills = 0;
         failure = null;
         activeNs = nowNs;
         limits = mayAppend ? node.limits() : RequestLimits.SMALL;
@@ -290,6 +292,15 @@ public final class Transaction {
     public void suspend(final Run unfinished, final long nowNs) {
         run = unfinished;
         activeNs = nowNs;
+    }
+
+    /** How many index nodes the next attempt may write ahead of its batch. */
+    public int spills() {
+        return spills;
+    }
+
+    public void allowSpills(final int count) {
+        spills = count;
     }
 
     public void onRunEnded() {

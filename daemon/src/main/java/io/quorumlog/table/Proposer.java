@@ -72,7 +72,7 @@ public final class Proposer {
         }
         endBatch();
         if (staged.isOpen()) {
-            return raft.acceptsProposals();
+            return staged.spills() || raft.acceptsProposals();
         }
         if (!prepare(effectBytes > 0)) {
             return false;

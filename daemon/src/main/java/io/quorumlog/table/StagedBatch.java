@@ -8,10 +8,12 @@ import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,8 @@ public final class StagedBatch {
     private @Nullable Runnable onEnd;
     private long term;
     private long lastIndex;
+    private boolean spills;
+    private int spillsLeft;
     private int clientEntries;
     private int payloadBytes;
     private int effectBytes;
@@ -87,6 +91,48 @@ public final class StagedBatch {
         return onEnd != null;
     }
 
+    /**
+     * Leaves this many indexes before the batch for {@link #spill}. All of them must be used.
+     *
+     * @return the index before its first entry
+     */
+    public long reserveSpills(final int count) {
+        spills = count > 0;
+        spillsLeft = count;
+        return lastIndex + count;
+    }
+
+    public boolean spills() {
+        return spills;
+    }
+
+    /** Whether {@link #spill} takes an entry that refers to this index. */
+    public boolean maySpill(final long referenced) {
+        return spillsLeft > 0 && referenced <= lastIndex;
+    }
+
+    /** Appends an entry now, ahead of the batch. It must mean nothing until a row refers to it. */
+    public long spill(final byte kind, final MutableDirectBuffer payload, final int length) {
+        payload.putLong(0, log.lastClientIndex(), ByteOrder.LITTLE_ENDIAN);
+        spillsLeft--;
+        lastIndex = raft.proposeInBatch(kind, false, payload, 0, length);
+        return lastIndex;
+    }
+
+    /** Fills at most this many unused indexes with empty table entries. Returns whether there were none. */
+    public boolean pad(final int most) {
+        final int count = Math.min(most, spillsLeft);
+        for (int i = 0; i < count; i++) {
+            spill(RecordKind.TABLE, overflow.finish(0), overflow.length());
+        }
+        return count == 0;
+    }
+
+    /** The limit on {@link #size} of a large transaction. */
+    public int maxSize() {
+        return table.limits().largeBatchBytes();
+    }
+
     /** Whether {@link #discard} can restore the table without loading it again. */
     public boolean canUndo() {
         return undo.isComplete();
@@ -107,7 +153,7 @@ public final class StagedBatch {
 
     /** The payload of one of its entries, valid until the next call. */
     public DirectBuffer payload(final long index) {
-        view.wrap(entries.get((int) (index - lastIndex) - clientEntries - 1));
+        view.wrap(entries.get((int) (index - lastIndex) - spillsLeft - clientEntries - 1));
         return view;
     }
 
@@ -143,7 +189,7 @@ public final class StagedBatch {
         copy[0] = kind;
         entries.add(copy);
         payloadBytes += length;
-        return lastIndex + clientEntries + entries.size();
+        return lastIndex + spillsLeft + clientEntries + entries.size();
     }
 
     void put(final DirectBuffer source, final int keyLength, final int valueLength) {
@@ -176,7 +222,7 @@ public final class StagedBatch {
      * @param appendClientEntries appends them without ending the batch
      */
     public void propose(final Runnable appendClientEntries) {
-        Invariant.check(!isStale(), "the log has changed under a staged batch");
+        Invariant.check(!isStale() && spillsLeft == 0, "the log has changed under a staged batch");
         close();
         if (!isEmpty()) {
             proposer.openBatch(batchBytes());
@@ -253,6 +299,7 @@ public final class StagedBatch {
         deferred.clear();
         clearedPrefixes.clear();
         undo.reset();
+        reserveSpills(0);
         view.wrap(0, 0);
         clientEntries = 0;
         effectBytes = 0;

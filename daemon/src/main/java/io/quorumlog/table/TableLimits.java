@@ -1,5 +1,7 @@
 package io.quorumlog.table;
 
+import io.quorumlog.codec.peer.PeerLimits;
+
 /**
  * Bounds on the table's rows and on its work per event-loop iteration. Except for {@code tableBytes}, only tests use other
  * values than {@link #DEFAULT}.
@@ -12,7 +14,7 @@ package io.quorumlog.table;
  * @param tableBytes the size of all rows at which streams may not grow
  * @param fanOut pointers per node of a stream's index, from 2 to 16
  * @param streamSeeks random reads of the log that all stream commands together start per iteration
- * @param allowsLargeRequests whether the node has the memory for large transactions and replies
+ * @param largeBatchBytes of a transaction; 0 if the node lacks the memory for large transactions and replies
  */
 public record TableLimits(
         int checkpointSliceBytes,
@@ -23,7 +25,7 @@ public record TableLimits(
         long tableBytes,
         int fanOut,
         int streamSeeks,
-        boolean allowsLargeRequests) {
+        int largeBatchBytes) {
     /** Enough for 100,000 streams with names of 32 bytes and a million messages each. */
     private static final long DEFAULT_TABLE_BYTES = 64 << 20;
 
@@ -45,7 +47,7 @@ public record TableLimits(
                 DEFAULT_TABLE_BYTES,
                 16,
                 32,
-                false);
+                0);
     }
 
     public TableLimits withTableBytes(final long newTableBytes) {
@@ -62,10 +64,18 @@ public record TableLimits(
                 newTableBytes,
                 newFanOut,
                 newStreamSeeks,
-                allowsLargeRequests);
+                largeBatchBytes);
     }
 
     public TableLimits withLargeRequests(final boolean allowed) {
+        return withLargeBatchBytes(allowed ? PeerLimits.MAX_LARGE_BATCH_BYTES : 0);
+    }
+
+    public boolean allowsLargeRequests() {
+        return largeBatchBytes > 0;
+    }
+
+    public TableLimits withLargeBatchBytes(final int bytes) {
         return new TableLimits(
                 checkpointSliceBytes,
                 loadSliceBytes,
@@ -75,6 +85,6 @@ public record TableLimits(
                 tableBytes,
                 fanOut,
                 streamSeeks,
-                allowed);
+                bytes);
     }
 }

@@ -12,7 +12,10 @@ import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -188,7 +191,9 @@ class LargeTransactionTest {
     @Test
     void memberWithLittleMemoryKeepsTheSmallLimits() {
         final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> LARGE.withLargeRequests(id != 3));
-        assertOnlySmallOnesFit(cluster.leader(cluster.members).client, "512 MiB of memory on member 3");
+        assertOnlySmallOnesFit(
+                cluster.leader(cluster.members).client,
+                "more memory on member 3: 512 MiB with the default -Xmx and table-bytes");
     }
 
     @ParameterizedTest
@@ -231,5 +236,28 @@ class LargeTransactionTest {
         assertTrue(member.count(RecordKind.NODE) <= 2 * nodes);
         member.restart();
         assertEquals(range(1, 20_000).stream().map(i -> 2 * i).toList(), ids(member.ask("XRANGE s - +")));
+    }
+
+    @Test
+    void deletionsFitEvenIfTheirIndexNodesExceedABatch() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> LARGE.withLargeBatchBytes(40_000));
+        final ScriptedCluster.Member leader = cluster.leader(cluster.members);
+        leader.ask(adds("s", 1, 20_000));
+        final Set<Integer> expected = new TreeSet<>(range(1, 20_000));
+        final List<String> commands = new ArrayList<>(List.of("APPEND plain"));
+        for (int i = 1; i <= 1500; i++) {
+            final int scattered = 1 + i * 7919 % 20_000;
+            commands.add("XDEL s " + scattered);
+            expected.remove(scattered);
+            if (i % 30 == 0) {
+                commands.add("XADD s " + (20_000 + i) + " f v");
+                expected.add(20_000 + i);
+            }
+        }
+        final String reply = exec(leader.client, commands.toArray(String[]::new));
+        assertTrue(reply.startsWith("*1551 :" + leader.log.lastClientIndex() + " :1 "), reply);
+        for (final ScriptedCluster.Member each : cluster.members) {
+            assertEquals(List.copyOf(expected), ids(each.ask("XRANGE s - +")));
+        }
     }
 }

@@ -51,6 +51,7 @@ class ClientSessionAuthTest {
             Command.LEADER,
             Command.MEMBERS,
             Command.EVENTS,
+            Command.COMPACTION,
             Command.LEVEL,
             Command.HELP,
             Command.COMMAND,
@@ -170,7 +171,8 @@ class ClientSessionAuthTest {
         if (FOR_STRANGERS.contains(command)) {
             return Permission.NONE;
         }
-        if (FOR_ADMINS.contains(command) || command == Command.LEVEL && arguments == 1) {
+        if (FOR_ADMINS.contains(command)
+                || (command == Command.LEVEL || command == Command.COMPACTION) && arguments == 1) {
             return Permission.ADMIN;
         }
         return FOR_APPENDERS.contains(command) ? Permission.APPEND : Permission.READ;

@@ -48,6 +48,10 @@ class StatusReportTest {
             streams:12
             table_bytes:1300
             table_limit_bytes:14000
+            compaction:auto
+            live_bytes:1000
+            reclaimable_bytes:234
+            reclaim_with:
             """;
     private static final String TRAFFIC = """
             # Traffic

@@ -58,6 +58,8 @@ final class TransactionRun implements Transaction.Run {
 
     private static final int STEPS_PER_COMMAND = 200;
     private static final int NODES_PER_SLICE = 4096;
+    /** More than any index has levels. */
+    private static final int MAX_SPILLS_PER_ID = 16;
 
     private final CommandContext context;
     private final LogView log;
@@ -73,6 +75,8 @@ final class TransactionRun implements Transaction.Run {
     private final long startNs;
     private int maxSeconds = Integer.MAX_VALUE;
     private long appendIndex;
+    private int deletedIds;
+    private boolean isWritingNodes;
     private int position;
     // The command at that position, once it has started.
     private @Nullable Request current;
@@ -105,6 +109,7 @@ final class TransactionRun implements Transaction.Run {
                     return refusal;
                 }
                 mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
+                deletedIds += request.command() == Command.XDEL ? request.argumentCount() - 2 : 0;
                 if (!BOUNDED.contains(request.command())) {
                     maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
                 }
@@ -118,7 +123,7 @@ final class TransactionRun implements Transaction.Run {
                 mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes, this::onBatchEnded)) {
             return Outcome.AFTER_APPENDS_RESUME;
         }
-        appendIndex = log.lastIndex();
+        appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
         return resume();
     }
@@ -176,19 +181,53 @@ final class TransactionRun implements Transaction.Run {
     }
 
     private Outcome runSlice() {
+        Outcome outcome = batch.spills() ? awaitLog() : null;
         final long end = work.endOfSlice();
-        while (position < requests.size()) {
-            final Outcome failure = step(requests.get(position));
-            if (failure != null) {
-                return failure;
-            }
-            if (position < requests.size() && (work.steps() >= end || !work.mayRead())) {
+        while (outcome == null && position < requests.size() && !isWritingNodes) {
+            outcome = step(requests.get(position));
+            isWritingNodes =
+                    batch.spills() && context.streams().index().dirtyNodes().bytes() > batch.maxSize() / 4;
+            if (outcome == null && position < requests.size() && (work.steps() >= end || !work.mayRead())) {
                 return Outcome.YIELD;
             }
         }
-        final boolean isDone = context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
+        return outcome != null ? outcome : writeNodes();
+    }
+
+    /** Returns null if the log can take further spilled nodes. */
+    private @Nullable Outcome awaitLog() {
+        final String noRoom = context.consensus().diskError(DiskUse.UPDATES, 0);
+        if (noRoom != null) {
+            return abort(DISCARDED + noRoom);
+        }
+        return context.consensus().acceptsAppends() && log.lastIndex() - log.commitIndex() < 4 * NODES_PER_SLICE
+                ? null
+                : Outcome.POLL;
+    }
+
+    private Outcome writeNodes() {
+        isWritingNodes = !context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
+        final Outcome failure = checkLimits();
+        if (failure != null) {
+            return failure;
+        }
+        return !isWritingNodes && position == requests.size() && batch.pad(NODES_PER_SLICE) ? append() : Outcome.YIELD;
+    }
+
+    /** Scattered deletions can change more index nodes than a batch holds. The next attempt then spills them. */
+    private @Nullable Outcome checkLimits() {
+        if (isOversized() && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
+            transaction.allowSpills(2 * Math.max(deletedIds, transaction.spills()));
+            batch.discard();
+            return Outcome.YIELD;
+        }
         final String limit = brokenLimit();
-        return limit != null ? abort(limit) : isDone ? append() : Outcome.YIELD;
+        return limit == null ? null : abort(limit);
+    }
+
+    private boolean isOversized() {
+        return obstacle == null
+                && batch.size() + context.streams().index().dirtyNodes().bytes() > batch.maxSize();
     }
 
     private Outcome append() {
@@ -235,8 +274,7 @@ final class TransactionRun implements Transaction.Run {
         } else if (result.outcome() != Outcome.YIELD) {
             return retry(result.outcome());
         }
-        final String limit = brokenLimit();
-        return limit == null ? null : abort(limit);
+        return checkLimits();
     }
 
     /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
@@ -292,8 +330,8 @@ final class TransactionRun implements Transaction.Run {
                 && requests.size() > Math.min(1, messages)) {
             return limit("the log entries of a transaction are", PeerLimits.MAX_ATOMIC_BATCH_BYTES) + "; " + obstacle;
         }
-        if (batch.size() + dirtyBytes > PeerLimits.MAX_LARGE_BATCH_BYTES) {
-            return limit("the log entries of a transaction are", PeerLimits.MAX_LARGE_BATCH_BYTES);
+        if (isOversized()) {
+            return limit("the log entries of a transaction are", batch.maxSize());
         }
         final int maxReplyBytes = context.node().limits().readBytes() / 2;
         if (replies.bytes() > maxReplyBytes) {

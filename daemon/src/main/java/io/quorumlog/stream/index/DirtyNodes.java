@@ -1,5 +1,6 @@
 package io.quorumlog.stream.index;
 
+import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.TableEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +45,11 @@ public final class DirtyNodes {
     }
 
     private void set(final long index, final byte[] node) {
-        bytes += node.length - nodes.set((int) (index - FIRST_INDEX), node).length;
+        bytes += entryBytes(node) - entryBytes(nodes.set((int) (index - FIRST_INDEX), node));
+    }
+
+    private static int entryBytes(final byte[] node) {
+        return node.length == 0 ? 0 : LogRecord.HEADER_LENGTH + Long.BYTES + node.length;
     }
 
     Pointers get(final long index, final Pointers into) {

@@ -157,6 +157,9 @@ public final class StreamIndex {
             other.number = reader.dirty.streams.firstKey();
             writeLevels(other);
         }
+        if (reader.dirty.streams.isEmpty()) {
+            reader.dirty.clear();
+        }
         return reader.dirty.streams.isEmpty();
     }
 
@@ -191,7 +194,7 @@ public final class StreamIndex {
             writeChildren(child);
             if (nodesLeft-- > 0) {
                 reader.dirty.remove(index);
-                list.repoint(slot, append(child), child.oldest());
+                list.repoint(slot, appendOrSpill(child), child.oldest());
                 hasChanged = true;
             } else {
                 reader.dirty.put(index, child);
@@ -204,6 +207,15 @@ public final class StreamIndex {
         nodesLeft = Integer.MAX_VALUE;
         writeChildren(list);
         return append(list);
+    }
+
+    private long appendOrSpill(final Pointers list) {
+        for (int slot = 0; slot < list.size(); slot++) {
+            if (!proposer.staged().maySpill(list.index(slot))) {
+                return append(list);
+            }
+        }
+        return proposer.staged().spill(RecordKind.NODE, node, list.encode(node, Long.BYTES));
     }
 
     private long append(final Pointers list) {
