@@ -335,6 +335,22 @@ tests:
             exp_annotations:
               summary: Prometheus finds no members of any quorumlog cluster
 
+  - name: compaction will reclaim most of the log
+    interval: 1m
+    input_series:
+      - series: quorumlog_disk_free_bytes{job="quorumlog", instance="node1:7500"}
+        values: "950000000x60"
+      - series: quorumlog_compaction_active{job="quorumlog", instance="node1:7500"}
+        values: "1x60"
+      - series: quorumlog_live_bytes{job="quorumlog", instance="node1:7500"}
+        values: "1000x60"
+      - series: quorumlog_reclaimable_bytes{job="quorumlog", instance="node1:7500"}
+        values: "2000000000x60"
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: QuorumlogDiskFillsUp
+        exp_alerts: []
+
   - name: retain-free-bytes keeps up on one disk but not on another
     interval: 1m
     input_series:

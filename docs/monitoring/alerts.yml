@@ -127,6 +127,7 @@ groups:
               predict_linear(quorumlog_disk_free_bytes[1h], 4 * 3600) < 0
           )
           unless (quorumlog_retain_free_bytes != 0 and quorumlog_disk_free_bytes >= quorumlog_retain_free_bytes / 2)
+          unless (quorumlog_compaction_active == 1 and quorumlog_reclaimable_bytes > quorumlog_live_bytes and quorumlog_disk_free_bytes > 2e8)
         for: 5m
         labels:
           severity: critical

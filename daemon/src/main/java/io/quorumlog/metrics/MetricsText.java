@@ -159,6 +159,14 @@ public final class MetricsText {
                 GAUGE,
                 "Estimated part of the log that is garbage.",
                 status.space().reclaimableBytes());
+        single(
+                "compaction_active",
+                GAUGE,
+                "Whether reclaimable bytes come back without a command.",
+                !status.space().compaction().equals("off")
+                                && status.space().releasedBy().isEmpty()
+                        ? 1
+                        : 0);
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CleaningPolicy {
     private static final int URGENT_PRICE = 3;
-    /** What a step may write on a full disk: enough to release files that a few small messages keep. */
+    /** What a step may write even without free space: enough to release files that a few small messages keep. */
     private static final long FULL_DISK_BYTES = 1 << 20;
     /** Spaces out cleaning without gain, for applications that trim all the time. */
     private static final long ERASING_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(4) >> 20;
@@ -37,6 +37,7 @@ final class CleaningPolicy {
     private long recheckedNs;
     private long firstPlain;
     private long stepEnd;
+    private long fullDiskBytes;
     private boolean isStepOpen;
     private boolean isErasing;
     private boolean isBehind;
@@ -72,8 +73,7 @@ final class CleaningPolicy {
         }
         cleaner.onIteration(nowNs);
         activeNs = nowNs;
-        if (capacity.room(DiskUse.COPIES) < 0
-                && cleaner.writtenBytes() >= Math.min(FULL_DISK_BYTES, capacity.fileBytes() / 4)) {
+        if (capacity.room(DiskUse.COPIES) < 0 && cleaner.writtenBytes() >= fullDiskBytes) {
             cleaner.stop();
         }
     }
@@ -119,7 +119,7 @@ final class CleaningPolicy {
         final long limit = compacts ? firstPlain() : trimmed;
         // retain-free-bytes trims a file at a time, and goes on to the garbage after it.
         final long worthwhile =
-                Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit));
+                Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit, false));
         final boolean mayErase = nowNs >= nextErasureNs || (isLow && retention.commandedBefore() > erasedBefore);
         if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
             erasedBefore = trimmed;
@@ -135,11 +135,16 @@ final class CleaningPolicy {
         if (goal <= log.releasedBefore()) {
             return;
         }
-        final long room = capacity.room(DiskUse.COPIES) < 0 ? 0 : capacity.leastRoom(DiskUse.COPIES, 0);
-        final long end = Math.min(
-                goal, samples.endAfterLive(Math.min(room / 4, Math.max(capacity.fileBytes(), log.bytes() / 8))));
-        // On a full disk, only a step that is nearly free gains anything.
-        if ((room == 0 && log.offsets().near(end) - log.offsets().near(log.releasedBefore()) < capacity.fileBytes() / 2)
+        long end = Math.min(goal, samples.endAfterLive(stepBytes()));
+        final boolean isFull = capacity.room(DiskUse.COPIES) < 0;
+        end = isFull ? Math.max(end, Math.min(goal, log.endOfClosedFile(log.releasedBefore()))) : end;
+        fullDiskBytes = isFull
+                ? Math.max(
+                        Math.min(FULL_DISK_BYTES, capacity.fileBytes() / 4),
+                        capacity.limiting(DiskUse.COPIES).freeBytes)
+                : 0;
+        // On a full disk, a step must release a file with the space that is left.
+        if ((isFull && end >= samples.endAfterLive(fullDiskBytes))
                 || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
             return;
         }
@@ -149,9 +154,20 @@ final class CleaningPolicy {
         cleaner.start(end);
     }
 
-    long bestEnd(final long limit) {
+    /** The live bytes of a step. Long steps write fewer rows, and short ones release files sooner. */
+    private long stepBytes() {
+        final long room = capacity.room(DiskUse.COPIES) < 0 ? 0 : capacity.leastRoom(DiskUse.COPIES, 0);
+        return Math.min(room / 4, Math.max(capacity.fileBytes(), Math.max(log.bytes() / 8, 16 * streams.tableBytes())));
+    }
+
+    /** Whether cleaning at nearly any price would free this much. */
+    boolean couldFree(final long bytes) {
+        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), true) > 0;
+    }
+
+    long bestEnd(final long limit, final boolean keepsPlain) {
         final boolean isUrgent = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
-        return samples.bestEnd(limit, isUrgent ? URGENT_PRICE : 1, capacity.fileBytes() / 2);
+        return samples.bestEnd(limit, isUrgent ? URGENT_PRICE : 1, capacity.fileBytes() / 2, stepBytes(), keepsPlain);
     }
 
     /** The first plain entry that is not trimmed, or else the first index that is not committed. */

@@ -99,31 +99,47 @@ final class DiskAdmission {
                 log.compaction().toString(), log.bytes() - garbage, garbage, isSpaceHeld() ? command() : "");
     }
 
-    /** Whether cleaning would be worthwhile beyond the point that it may reach. */
-    private boolean isSpaceHeld() {
-        final long end = cleaning.bestEnd(Long.MAX_VALUE);
-        return end > log.nextFirstIndex()
-                && samples.garbageBytes() >= capacity.fileBytes()
-                && (log.compaction() == Compaction.OFF || cleaning.firstPlain() < end);
+    /** Where cleaning would be worthwhile beyond the trim point; 0 if nowhere. */
+    private long worthwhileEnd() {
+        final long end = cleaning.bestEnd(Long.MAX_VALUE, true);
+        return end > log.nextFirstIndex() ? end : 0;
     }
 
-    private boolean hasPlainEntry() {
-        return log.lastClientIndexAtMost(log.commitWatermark()) >= Math.max(1, log.firstIndex());
+    /** Whether only copying a log that is mostly live would let writes resume. That takes a TRIM. */
+    private boolean needsForcedCleaning() {
+        final long room = capacity.room(DiskUse.MESSAGES);
+        return room < 0
+                && cleaning.couldFree(capacity.fileBytes() - room)
+                && cleaning.bestEnd(Long.MAX_VALUE, true) == 0;
+    }
+
+    private boolean isSpaceHeld() {
+        return needsForcedCleaning()
+                || (worthwhileEnd() > 0
+                        && samples.garbageBytes() >= capacity.fileBytes()
+                        && !command().isEmpty());
+    }
+
+    /** Before anything is deleted, a command has to cover the whole log. */
+    private long advisedEnd() {
+        final long end = worthwhileEnd();
+        return end > 0 ? end : log.commitWatermark() + 1;
     }
 
     /** Empty if no command is needed. */
     private String command() {
-        if (log.compaction() != Compaction.OFF) {
-            return hasPlainEntry() ? "TRIM " + (log.lastClientIndexAtMost(log.commitWatermark()) + 1) : "";
+        final long end = advisedEnd();
+        final boolean hasPlain = cleaning.firstPlain() < end;
+        final boolean isOff = log.compaction() == Compaction.OFF;
+        if (needsForcedCleaning() || (isOff && (hasPlain || log.level() < Level.VERSION_0_4))) {
+            return "TRIM " + end;
         }
-        return hasPlainEntry() || log.level() < Level.VERSION_0_4
-                ? "TRIM " + (log.commitWatermark() + 1)
-                : "COMPACTION auto";
+        return isOff ? "COMPACTION auto" : hasPlain ? "TRIM " + (log.lastClientIndexAtMost(end - 1) + 1) : "";
     }
 
     private String advice() {
         return "send " + command() + " to release the space; that "
-                + (hasPlainEntry() ? "deletes all plain entries so far, and " : "")
+                + (cleaning.firstPlain() < advisedEnd() ? "deletes the plain entries below that index, and " : "")
                 + "shortens the history of READ ... ALL";
     }
 }

@@ -32,6 +32,7 @@ final class MemberCapacity {
     /** How many of those may lack room. */
     private int spare;
 
+    private int voters;
     private boolean hasStreams;
     private boolean isTight;
     private long checkpointBytes;
@@ -104,12 +105,22 @@ final class MemberCapacity {
         }
         isTight = leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < 0;
         final Capacity limiting = limiting(null);
-        streams.limitTable(limiting.tableBytes, limiting.member);
+        streams.limitTable(
+                limiting.tableBytes, limiting.member, limiting.member == own.member || limitsEveryMajority(limiting));
+    }
+
+    /** Whether a member's {@code table-bytes} would apply even if all voters were connected. */
+    private boolean limitsEveryMajority(final Capacity member) {
+        int atMost = 0;
+        for (int i = 1; i < known.size(); i++) {
+            atMost += known.get(i).tableBytes <= member.tableBytes ? 1 : 0;
+        }
+        return 2 * atMost >= voters;
     }
 
     private void addFollowers(final long term) {
         final Membership members = directory.members();
-        int voters = 1;
+        voters = 1;
         int connected = 1;
         for (int slot = 0; slot < members.size(); slot++) {
             final int id = members.id(slot);

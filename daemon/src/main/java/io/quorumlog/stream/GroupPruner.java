@@ -88,8 +88,8 @@ public final class GroupPruner implements BackgroundTask {
     }
 
     private boolean isDue(final long nowNs) {
-        return streams.tableBytes() >= streams.maxTableBytes() / 4 * 3
-                && (streams.tableBytes() > streams.prunedBytes + streams.maxTableBytes() / 64
+        return streams.tableBytes() >= streams.lastingTableBytes / 4 * 3
+                && (streams.tableBytes() > streams.prunedBytes + streams.lastingTableBytes / 64
                         || (nowNs >= notBeforeNs && streams.version() != seenVersion));
     }
 
@@ -131,7 +131,7 @@ public final class GroupPruner implements BackgroundTask {
         if (isCounting) {
             final long total = Arrays.stream(idleBytes).sum();
             leastBits = Long.SIZE;
-            for (long chosen = 0; total >= streams.maxTableBytes() / WORTHWHILE_SHARE && chosen < total / 2; ) {
+            for (long chosen = 0; total >= streams.lastingTableBytes / WORTHWHILE_SHARE && chosen < total / 2; ) {
                 chosen += idleBytes[--leastBits];
             }
             isCounting = false;
@@ -164,7 +164,7 @@ public final class GroupPruner implements BackgroundTask {
     private boolean visitIdle(final byte[] name, final int bits) {
         if (isCounting) {
             idleBytes[bits] += CONSUMER_BYTES + 2L * name.length;
-        } else if (bits >= leastBits && streams.tableBytes() > streams.maxTableBytes() / 2) {
+        } else if (bits >= leastBits && streams.tableBytes() > streams.lastingTableBytes / 2) {
             groups.consumer().select(new UnsafeBuffer(name), 0, name.length);
             if (!streams.operations().deleteConsumer()) {
                 return false;

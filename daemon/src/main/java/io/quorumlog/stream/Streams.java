@@ -45,6 +45,8 @@ public final class Streams {
     private boolean mayExpire;
     /** The size of the table after the last pass of the {@link GroupPruner}. */
     long prunedBytes;
+    /** The limit that pruning goes by. Unlike {@link #maxTableBytes}, it does not fall when a member goes down. */
+    long lastingTableBytes;
 
     public Streams(
             final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final int maxEntryBytes) {
@@ -52,6 +54,7 @@ public final class Streams {
         this.table = table;
         rows = table.rows();
         staged = proposer.staged();
+        lastingTableBytes = table.limits().tableBytes();
         work = new WorkBudget(rows, table.limits().streamSeeks());
         reader = new StreamReader(log, proposer, work, 1);
         index = new StreamIndex(table, proposer, reader);
@@ -126,7 +129,8 @@ public final class Streams {
         return table.limits().tableBytes();
     }
 
-    public void limitTable(final long bytes, final int member) {
+    public void limitTable(final long bytes, final int member, final boolean isLasting) {
+        lastingTableBytes = isLasting ? bytes : ownTableBytes();
         majorityTableBytes = bytes;
         limitingMember = member;
     }
@@ -157,7 +161,7 @@ public final class Streams {
 
     /** Whether commands that add consumers or pending messages must let the {@link GroupPruner} catch up. */
     public boolean awaitsPruning() {
-        return rows.bytes() >= maxTableBytes() / 16 * 13 && rows.bytes() > prunedBytes + maxTableBytes() / 64;
+        return rows.bytes() >= lastingTableBytes / 16 * 13 && rows.bytes() > prunedBytes + lastingTableBytes / 64;
     }
 
     /**

@@ -47,7 +47,7 @@ class GroupTransactionTest {
     @Test
     void fullDiskKeepsTheMessagePendingWhoseResultItRefuses() {
         member.ask("XADD in 1 f v", "XGROUP CREATE in g 0", READ);
-        member.disk.free = 100 << 20;
+        member.disk.free = 240 << 20;
         member.idle(1);
 
         final String reply = exec(member.client, "XACK in g 1", "XADD out 1 f v");

@@ -3,6 +3,8 @@ package io.quorumlog.command.stream;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Result;
@@ -10,7 +12,11 @@ import io.quorumlog.stream.Streams;
 
 /** XTRIM. */
 public final class TrimCommand implements Handler {
+    /** A trim may write more than it frees, so a full disk takes only this many that leave most of their stream. */
+    private static final int SMALL_TRIMS = 4096;
+
     private final TrimOptions options = new TrimOptions();
+    private int smallTrims;
 
     @Override
     public void parse(final ArgumentCursor arguments) {
@@ -31,6 +37,12 @@ public final class TrimCommand implements Handler {
     public Result apply(final Request request, final CommandContext context, final Result result) {
         final Streams streams = context.streams();
         final long excess = Lookups.select(request, 1, streams) ? options.excess(streams) : 0;
+        final String diskError = context.consensus().diskError(DiskUse.UPDATES, 0);
+        final boolean isSmall = excess > 0 && 2 * excess < streams.row().length();
+        if (diskError != null && isSmall && smallTrims == SMALL_TRIMS) {
+            return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
+        }
+        smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
         return excess == 0
                 ? result.integer(0)
                 : result.integer(excess).changed(streams.operations().trim(excess));

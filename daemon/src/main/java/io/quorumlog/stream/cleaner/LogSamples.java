@@ -54,6 +54,7 @@ public final class LogSamples {
     private final ArrayDeque<Sample> unused = new ArrayDeque<>();
     private long sampledTo;
     private long taken;
+    private long term;
     private int checked;
     private long checkedVersion;
 
@@ -78,6 +79,12 @@ public final class LogSamples {
         work.onIteration();
         while (!samples.isEmpty() && samples.get(0).index <= log.baseIndex()) {
             remove(0);
+        }
+        if (commitIndex > log.baseIndex() && log.termAt(commitIndex) != term) {
+            // The new leader may have replaced deletions.
+            term = log.termAt(commitIndex);
+            samples.forEach(sample -> sample.isLive = RecordKind.isMessageOrCopy(sample.kind));
+            checked = 0;
         }
         final LogOffsets offsets = log.offsets();
         sampledTo = samples.isEmpty() ? offsets.start() : sampledTo;
@@ -111,18 +118,24 @@ public final class LogSamples {
         work.addReads(log.reader().diskReads() - reads);
     }
 
-    /** A move's nodes and rows count as its last copy, because moving that again would write them again. */
+    /** Nodes, and a move's rows, count as the message before them, because moving that would write them again. */
     private void read(final Sample sample, final long index) {
         sample.index = index;
         sample.kind = RecordKind.TABLE;
         sample.isLive = false;
+        boolean isNode = true;
         for (long at = index; at > Math.max(log.baseIndex(), index - MAX_PATH_ENTRIES); at--) {
             cursor.seek(at);
             final LogRecord entry = log.reader().next(cursor);
             final byte kind = entry.kind();
-            if (at < index && (!entry.hasMore() || (kind != RecordKind.COPY && kind != RecordKind.NODE))) {
+            if (at < index
+                    && (!entry.hasMore()
+                            || !(kind == RecordKind.COPY
+                                    || kind == RecordKind.NODE
+                                    || (isNode && kind == RecordKind.MESSAGE)))) {
                 return;
             }
+            isNode &= kind == RecordKind.NODE;
             if (kind != RecordKind.NODE && kind != RecordKind.TABLE) {
                 sample.index = at;
                 sample.kind = kind;
@@ -179,8 +192,7 @@ public final class LogSamples {
     public long garbageBytes() {
         long bytes = 0;
         for (final Sample sample : samples) {
-            final boolean isNeeded =
-                    sample.isLive || (sample.kind == RecordKind.CLIENT && sample.index >= log.firstIndex());
+            final boolean isNeeded = sample.isLive || isPlain(sample);
             bytes += isNeeded || sample.index <= log.baseIndex() ? 0 : sample.bytes;
         }
         return Math.max(0, bytes - streams.tableBytes());
@@ -197,19 +209,29 @@ public final class LogSamples {
     }
 
     /**
-     * Where cleaning gains most, if a byte of garbage is worth copying {@code price} bytes. Plain entries count as garbage.
+     * Where cleaning gains most, if a byte of garbage is worth copying {@code price} bytes.
      *
+     * @param stepBytes the live bytes of one step, which may write the row of each stream again
+     * @param keepsPlain whether plain entries that are not trimmed count as live
      * @return an index up to {@code limit}; 0 if no part with at least {@code leastGarbage} is worth it
      */
-    public long bestEnd(final long limit, final int price, final long leastGarbage) {
+    public long bestEnd(
+            final long limit,
+            final int price,
+            final long leastGarbage,
+            final long stepBytes,
+            final boolean keepsPlain) {
+        final double overhead = Math.min(1, 2.0 * streams.tableBytes() / Math.max(1, stepBytes));
         long garbage = -streams.tableBytes();
         long live = streams.tableBytes();
         long bestGain = 0;
         long best = 0;
         for (int i = firstUnreleased(); i < samples.size() && samples.get(i).index < limit; i++) {
             final Sample sample = samples.get(i);
-            live += sample.isLive ? sample.bytes : 0;
-            garbage += sample.isLive ? 0 : sample.bytes;
+            long cost = sample.isLive || (keepsPlain && isPlain(sample)) ? sample.bytes : 0;
+            cost += sample.kind == RecordKind.MESSAGE ? (long) (cost * overhead) : 0;
+            live += cost;
+            garbage += sample.bytes - cost;
             if (garbage >= leastGarbage && price * garbage - live > bestGain) {
                 bestGain = price * garbage - live;
                 best = sample.index + 1;
@@ -236,5 +258,9 @@ public final class LogSamples {
             first++;
         }
         return first;
+    }
+
+    private boolean isPlain(final Sample sample) {
+        return sample.kind == RecordKind.CLIENT && sample.index >= log.firstIndex();
     }
 }
