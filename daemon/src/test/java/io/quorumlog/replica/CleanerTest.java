@@ -56,6 +56,14 @@ class CleanerTest {
         return last;
     }
 
+    /** Like {@link #trimAll}, but the disk fills up before the TRIM. */
+    private long trimAllWithFreeBytes(final long free) {
+        final long last = member.number("APPEND last");
+        member.disk.free = free;
+        member.number("TRIM " + (last + 1));
+        return last;
+    }
+
     private void assertAtRest() {
         final long last = member.log.lastIndex();
         member.idle(120);
@@ -212,17 +220,13 @@ class CleanerTest {
     }
 
     @Test
-    void logOfLiveMessagesIsCopiedNoFasterThanClientsWrite() {
+    void logOfLiveMessagesIsNotCopiedForRetainBytes() {
         retain(RETAIN_BYTES, 0, 0);
-        final long before = member.stream.lastSeq();
-        final int messages = 400;
-        add("a", messages, VALUE);
+        add("a", 400, VALUE);
         final String all = member.ask("XRANGE a - +");
         member.idle(120);
 
-        // A client's message takes at most three records, and a copy at least one.
-        assertTrue(member.stream.lastSeq() - before < 2 * 3 * messages);
-        assertTrue(member.log.baseIndex() > 0);
+        assertEquals(0, member.count(RecordKind.COPY));
         assertAtRest();
         assertEquals(all, member.ask("XRANGE a - +"));
         assertTrue(member.ask("STATUS").contains(" kept_for:streams "));
@@ -234,7 +238,7 @@ class CleanerTest {
     }
 
     @Test
-    void creditOfALongTimeDoesNotKeepLiveMessagesCircling() {
+    void earlierGarbageDoesNotKeepLiveMessagesCircling() {
         retain(RETAIN_BYTES, 0, 0);
         for (int i = 0; i < 200; i++) {
             add("a MAXLEN 1", 20, VALUE);
@@ -249,15 +253,14 @@ class CleanerTest {
     }
 
     @Test
-    void lowDiskMovesEachMessageOnceUntilClientsWriteAgain() {
+    void lowDiskMovesMessagesOnlyOnceThatGainsSpace() {
         add("quiet", 100, VALUE);
         add("large", 100, VALUE);
-        final long written = member.log.lastIndex();
         member.disk.low(true);
         retain(0, 0, FakeDisk.WANTED_FREE_BYTES);
         member.idle(120);
         assertAtRest();
-        assertTrue(member.log.baseIndex() > written - 50);
+        assertEquals(0, member.count(RecordKind.COPY));
 
         final long bytes = member.log.bytes();
         member.number("DEL large");
@@ -281,10 +284,9 @@ class CleanerTest {
         member.ask("XADD small 1 f v");
         add("dead MAXLEN 0", 50, "x".repeat(100_000));
         add("large", 100, "x".repeat(100_000));
-        member.disk.free = MIB;
-        member.disk.isUsingReserve = true;
 
-        final long last = trimAll();
+        final long last = trimAllWithFreeBytes(MIB);
+        member.disk.isUsingReserve = true;
         member.idle(5);
         assertTrue(member.log.baseIndex() > 0);
         assertTrue(member.count(RecordKind.COPY) < 15);
@@ -301,15 +303,14 @@ class CleanerTest {
         member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
         IntStream.range(0, 10).forEach(i -> add("small" + i, 1, "v"));
         add("large", 40, "x".repeat(100_000));
-        member.disk.free = MIB;
 
-        final long last = trimAll();
+        final long last = trimAllWithFreeBytes(MIB);
         for (int second = 0; second < 5; second++) {
-            member.number("APPEND plain");
+            member.assertError("OOM", "APPEND plain");
             member.idle(1);
         }
         assertEquals(0, member.log.baseIndex());
-        assertTrue(member.count(RecordKind.COPY) <= 10 + 11);
+        assertTrue(member.count(RecordKind.COPY) <= 10 + 11, () -> member.count(RecordKind.COPY) + " copies");
 
         member.number("DEL large");
         member.idle(5);
@@ -317,13 +318,12 @@ class CleanerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DEL small%d", "XDEL small%d 1", "EXPIRE large 999%d"})
+    @ValueSource(strings = {"DEL small%d", "XTRIM small%d MAXLEN 0"})
     void seriesOfChangesDoesNotFillAFullDiskWithCopies(final String change) {
         member = new SingleMember(16 * MIB, TableLimits.DEFAULT);
         IntStream.range(0, 21).forEach(i -> member.ask("XADD small" + i + " 1 f v"));
         add("large", 120, "x".repeat(100_000));
-        member.disk.free = 8 * MIB;
-        final long last = trimAll();
+        final long last = trimAllWithFreeBytes(8 * MIB);
         final long before = member.log.bytes();
         member.idle(1);
 
@@ -359,7 +359,7 @@ class CleanerTest {
     @Test
     void refusedMessagesDoNotKeepALogOfLiveMessagesCircling() {
         add("quiet", 200, VALUE);
-        member.disk.free = 500 * MIB;
+        member.disk.free = 200 * MIB;
         retain(RETAIN_BYTES, 0, 0);
         member.idle(60);
         member.ask("XADD b * f v");
@@ -371,20 +371,6 @@ class CleanerTest {
             member.idle(1);
         }
         assertEquals(last, member.log.lastIndex());
-    }
-
-    @Test
-    void copiesFromBeforeTheDiskWasFullDoNotCountTowardItsLimit() {
-        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
-        add("a", 20, "x".repeat(100_000));
-        final long last = trimAll();
-        while (member.count(RecordKind.COPY) < 12) {
-            member.iterate();
-        }
-
-        member.disk.free = MIB;
-        member.idle(5);
-        assertTrue(member.log.baseIndex() >= last);
     }
 
     /** Returns the index of the last plain entry. */
@@ -409,7 +395,7 @@ class CleanerTest {
     }
 
     @Test
-    void nearlyFullDiskShortensThePauseBetweenWaivers() {
+    void nearlyFullDiskShortensThePauseBetweenTrims() {
         final long last = trimEverySecondBesideALargeStream();
         assertTrue(member.log.baseIndex() < last);
 
@@ -426,7 +412,7 @@ class CleanerTest {
     }
 
     @Test
-    void pollingConsumerRenewsNoWaiver() {
+    void pollingConsumerDoesNotKeepLiveMessagesCircling() {
         add("quiet", 100, VALUE);
         member.ask("XGROUP CREATE quiet g $");
         member.disk.low(true);
@@ -450,7 +436,8 @@ class CleanerTest {
             member.iterate();
             most = Math.max(most, member.log.bytes() - before);
         }
-        assertTrue(most >= 256 * 1024 && most < 300 * 1024, most + " bytes");
+        // The last move may add 64 KiB, and the files add their framing to each entry.
+        assertTrue(most >= 256 * 1024 && most < 384 * 1024, most + " bytes");
     }
 
     @Test

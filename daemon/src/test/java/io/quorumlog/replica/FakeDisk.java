@@ -1,16 +1,61 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.RecordStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 
-/** A disk whose state a test sets. */
+/** A disk whose state a test sets, or one of a given {@link #size} that its log fills. */
 final class FakeDisk implements DiskSpace {
     static final long TOTAL_BYTES = 100L << 30;
     /** A value for {@code retain-free-bytes}. */
     static final long WANTED_FREE_BYTES = 10L << 30;
 
+    static final long RESERVE_BYTES = 32 * 1024;
+
     long free = TOTAL_BYTES / 2;
     boolean isUsingReserve;
     boolean isDeleting;
+    /** Without the reserve. If it is set before {@link #mount}, the free space follows from the size of the log. */
+    long size;
+    /** What other programs have stored on a disk that has a size. */
+    long otherBytes;
+
+    private RecordStream files;
+
+    /** Returns the files as a log sees them on this disk. Writing beyond the reserve fails the test. */
+    RecordStream mount(final RecordStream stream) {
+        if (size == 0) {
+            return stream;
+        }
+        files = stream;
+        final InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getName().equals("append") && remaining() < -RESERVE_BYTES) {
+                throw new AssertionError("the log has used up its reserve");
+            }
+            try {
+                return switch (method.getName()) {
+                    case "isUsingReserve" -> isUsingReserve();
+                    case "isReserveLow" -> remaining() < -RESERVE_BYTES / 2;
+                    default -> method.invoke(stream, arguments);
+                };
+            } catch (final InvocationTargetException e) {
+                throw e.getCause();
+            }
+        };
+        return (RecordStream) Proxy.newProxyInstance(
+                RecordStream.class.getClassLoader(), new Class<?>[] {RecordStream.class}, handler);
+    }
+
+    /** Lets another program fill a disk that has a size, so that the log is on its reserve. */
+    void fill() {
+        otherBytes += remaining() + 1;
+    }
+
+    private long remaining() {
+        return files == null ? free : size - otherBytes - files.bytes();
+    }
 
     /** Sets the free space just below {@link #WANTED_FREE_BYTES}, or far above it. */
     void low(final boolean isLow) {
@@ -19,12 +64,12 @@ final class FakeDisk implements DiskSpace {
 
     @Override
     public long totalBytes() {
-        return TOTAL_BYTES;
+        return files == null ? TOTAL_BYTES : size;
     }
 
     @Override
     public long freeBytes() {
-        return free;
+        return Math.max(0, remaining());
     }
 
     @Override
@@ -34,6 +79,6 @@ final class FakeDisk implements DiskSpace {
 
     @Override
     public boolean isUsingReserve() {
-        return isUsingReserve;
+        return isUsingReserve || remaining() < 0;
     }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
@@ -20,20 +21,29 @@ record NoEnvironment(
         List<String> notices,
         TableLimits tableLimits,
         List<String> audits,
-        AtomicReference<AccessPolicy> policy)
+        AtomicReference<AccessPolicy> policy,
+        Compaction initialCompaction)
         implements ReplicaEnvironment {
     NoEnvironment(
             final boolean connected,
             final DiskSpace diskSpace,
             final List<String> notices,
             final TableLimits limits,
-            final List<String> audits) {
-        this(connected, diskSpace, notices, limits, audits, new AtomicReference<>(AccessPolicy.OPEN));
+            final List<String> audits,
+            final Compaction initialCompaction) {
+        this(
+                connected,
+                diskSpace,
+                notices,
+                limits,
+                audits,
+                new AtomicReference<>(AccessPolicy.OPEN),
+                initialCompaction);
     }
 
     NoEnvironment(
             final boolean connected, final DiskSpace diskSpace, final List<String> notices, final TableLimits limits) {
-        this(connected, diskSpace, notices, limits, new ArrayList<>());
+        this(connected, diskSpace, notices, limits, new ArrayList<>(), Compaction.OFF);
     }
 
     NoEnvironment(final boolean connected, final DiskSpace diskSpace, final List<String> notices) {

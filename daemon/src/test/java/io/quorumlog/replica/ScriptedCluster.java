@@ -15,6 +15,7 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -257,6 +258,10 @@ final class ScriptedCluster {
         ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
         /** Applies from the next start. */
         MemberAddresses addresses = new FakeAddresses();
+        /** Applies from the next start. */
+        TableLimits limits;
+        /** Applies from the next start. */
+        Compaction initialCompaction = Compaction.OFF;
         /** Runs after each frame that the member has received. */
         Runnable afterFrame = () -> {};
         /** The parts of large batches that have arrived, without empty ones. */
@@ -275,6 +280,7 @@ final class ScriptedCluster {
         private Member(final int id, final Membership configured) {
             this.id = id;
             this.configured = configured;
+            limits = ScriptedCluster.this.limits.apply(id);
             restart();
         }
 
@@ -284,7 +290,7 @@ final class ScriptedCluster {
             final NodeIdentity identity = new NodeIdentity(id, configured);
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
             stream.reopen(recovered);
-            log = new ReplicaLog(stream, recovered, identity);
+            log = new ReplicaLog(disk.mount(stream), recovered, identity);
             config = new ReplicaConfig(
                     id,
                     configured,
@@ -300,7 +306,10 @@ final class ScriptedCluster {
                     id,
                     "test",
                     "fsync");
-            environment = new NoEnvironment(true, disk, new ArrayList<>(), limits.apply(id));
+
+            environment =
+                    new NoEnvironment(true, disk, new ArrayList<>(), limits, new ArrayList<>(), initialCompaction);
+
             replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
             client = new ReplicaClient(replica, () -> run(1));
         }

@@ -12,6 +12,7 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.node.offline.SurvivorBatch;
 import io.quorumlog.raft.Membership;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +98,7 @@ final class SingleMember {
                 7,
                 "test",
                 "fsync");
-        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits, audits);
+        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits, audits, Compaction.OFF);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
         clients.clear();
         idle(1);

@@ -205,13 +205,15 @@ class StreamRetentionTest {
 
     @Test
     void nearlyFullDiskRefusesMessagesUntilThoseThatKeepItsFilesAreRemoved() {
-        addBetweenFiles("XADD a 1 f " + LARGE);
+        final long index = addBetweenFiles("XADD a 1 f " + LARGE);
         lowerEntryLimit();
         member.disk.free = 500 << 20;
         member.idle(1);
         assertEquals("$3 1-0", member.ask("XADD b MAXLEN 0 1 f v"));
 
         trimAll();
+        // Too little for messages, but enough for plain entries.
+        member.disk.free = 240 << 20;
         member.assertError("OOM a member's disk is nearly full", "XADD b 2 f v");
         member.idle(60);
         assertTrue(member.notices.stream().anyMatch(line -> line.contains("hold live messages")));
@@ -219,6 +221,8 @@ class StreamRetentionTest {
 
         assertEquals(1, member.number("XTRIM a MAXLEN 0"));
         member.idle(3);
+        assertTrue(member.log.baseIndex() > index);
+        member.disk.free = 260 << 20;
         assertEquals("$3 2-0", member.ask("XADD b 2 f v"));
     }
 
