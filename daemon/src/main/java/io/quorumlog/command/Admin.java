@@ -66,4 +66,7 @@ public interface Admin {
      * @param address of the client
      */
     default void onAudit(final String command, final @Nullable String user, final String address) {}
+
+    /** A command has deleted something whose disk space may soon come back. */
+    default void onSpaceReleased() {}
 }

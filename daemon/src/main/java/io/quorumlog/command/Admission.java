@@ -107,7 +107,7 @@ public final class Admission {
 
     /** Whether the command needs space in the table or on a disk that may soon be freed. */
     public static boolean awaitsRoom(final Command command, final CommandContext context) {
-        return context.consensus().awaitsDisk(DiskUse.of(command))
+        return context.consensus().awaitsDisk(DiskUse.of(command), context.arrivedNs())
                 || (command.is(CommandFlag.GROWS_GROUP) && context.streams().awaitsPruning());
     }
 

@@ -20,7 +20,7 @@ public interface Consensus {
     long append(DirectBuffer payload, int offset, int length);
 
     /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
-    boolean awaitsDisk(DiskUse use);
+    boolean awaitsDisk(DiskUse use, long arrivedNs);
 
     /** The error if the disks have no room for such a write, with this many bytes beyond the usual; otherwise null. */
     @Nullable

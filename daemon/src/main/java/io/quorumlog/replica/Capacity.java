@@ -22,6 +22,7 @@ final class Capacity {
     long diskBytes;
     long largestFileBytes;
     long tableBytes;
+    long logBytes;
     /** What is left once it has stored all of the leader's log. */
     long freeBytes;
 

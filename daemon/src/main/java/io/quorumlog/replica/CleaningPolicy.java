@@ -127,8 +127,8 @@ final class CleaningPolicy {
         long goal = Math.max(worthwhile, Math.min(erasedBefore, log.endOfClosedFile(erasedBefore)));
         // A full follower can't store the trim that would free it. It gets a snapshot once the file with its next entry
         // is gone.
-        final long stuck = capacity.stuckIndex();
-        if (stuck > log.baseIndex() && stuck < Math.max(goal, log.releasedBefore())) {
+        final long stuck = capacity.stuckIndex(log.bytes() + 2 * capacity.fileBytes());
+        if (stuck > log.baseIndex() && stuck < limit) {
             log.closeFileOf(stuck);
             goal = Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck)));
         }

@@ -29,6 +29,7 @@ final class DiskAdmission {
     private long allHadRoomNs;
     private long majorityHadRoomNs;
     private long nextWarningNs;
+    private long releasedNs;
     private long nextFullWarningNs = Long.MIN_VALUE;
 
     DiskAdmission(
@@ -43,6 +44,7 @@ final class DiskAdmission {
         this.cleaning = cleaning;
         this.capacity = capacity;
         this.warnings = warnings;
+        releasedNs = nowNs;
         allHadRoomNs = nowNs;
         majorityHadRoomNs = nowNs;
         nextWarningNs = nowNs;
@@ -64,11 +66,17 @@ final class DiskAdmission {
         }
     }
 
+    /** Lets writes wait again instead of failing, because a command may be about to free space. */
+    void onRelease(final long nowNs) {
+        releasedNs = nowNs;
+    }
+
     /** A minority's disks only give the cleaner a head start. */
-    boolean mustWait(final DiskUse use, final long nowNs) {
+    boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
         final boolean isCleaning = nowNs - cleaning.activeNs() < WAIT_NS;
         return isFull(use, 0)
-                ? nowNs - majorityHadRoomNs < (isCleaning ? LONGEST_WAIT_NS : WAIT_NS)
+                ? nowNs - Math.min(arrivedNs, Math.max(majorityHadRoomNs, releasedNs))
+                        < (isCleaning ? LONGEST_WAIT_NS : WAIT_NS)
                 : isCleaning
                         && capacity.hasStreams()
                         && nowNs - allHadRoomNs < WAIT_NS

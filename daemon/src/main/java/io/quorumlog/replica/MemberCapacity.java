@@ -55,7 +55,7 @@ final class MemberCapacity {
     void report(final AppendReply reply) {
         reply.lowOnMemory(own.isLowOnMemory);
         if (log.checkpointStart() > 0 && log.level() >= Level.STREAMS && own.diskBytes > 0) {
-            reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes);
+            reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
         }
     }
 
@@ -69,6 +69,7 @@ final class MemberCapacity {
             report.diskBytes = reply.diskBytes();
             report.largestFileBytes = reply.fileBytes();
             report.tableBytes = reply.tableBytes();
+            report.logBytes = reply.logBytes();
         } else if (reply.isDiskNearlyFull() && log.isKeptForStreams()) {
             // Version 0.3 says no more than this, and stops new messages then.
             report.term = reply.term();
@@ -194,11 +195,13 @@ final class MemberCapacity {
         return least;
     }
 
-    /** The first entry that a follower with a full disk lacks; {@link Long#MAX_VALUE} if there is none. */
-    long stuckIndex() {
+    /** The first entry that a follower with a full disk and at least this much log lacks; otherwise {@link Long#MAX_VALUE}. */
+    long stuckIndex(final long leastLogBytes) {
         long index = Long.MAX_VALUE;
         for (int i = 1; i < known.size(); i++) {
-            index = known.get(i).reportedFreeBytes == 0 ? Math.min(index, known.get(i).matchIndex + 1) : index;
+            index = known.get(i).reportedFreeBytes == 0 && known.get(i).logBytes >= leastLogBytes
+                    ? Math.min(index, known.get(i).matchIndex + 1)
+                    : index;
         }
         return index;
     }

@@ -34,6 +34,7 @@ record ReplicaAdmin(
         implements Admin {
     @Override
     public long trim(final long firstIndex) {
+        onSpaceReleased();
         proposer.endBatch();
         return consensus.answerOf(retention.trim(raft, firstIndex, TrimCause.COMMAND, memberId));
     }
@@ -46,6 +47,7 @@ record ReplicaAdmin(
 
     @Override
     public long setCompaction(final Compaction mode) {
+        onSpaceReleased();
         proposer.endBatch();
         return consensus.answerOf(levels.setCompaction(raft, consensus.level(), mode));
     }
@@ -86,5 +88,10 @@ record ReplicaAdmin(
     @Override
     public void onAudit(final String deed, final @Nullable String user, final String address) {
         surroundings.onAudit(deed, user, address);
+    }
+
+    @Override
+    public void onSpaceReleased() {
+        disks.onRelease(consensus.nowNs());
     }
 }

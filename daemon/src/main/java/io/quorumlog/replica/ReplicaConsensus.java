@@ -64,8 +64,8 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
-    public boolean awaitsDisk(final DiskUse use) {
-        return capacity.isTight() && disks.mustWait(use, nowNs);
+    public boolean awaitsDisk(final DiskUse use, final long arrivedNs) {
+        return capacity.isTight() && disks.mustWait(use, arrivedNs, nowNs);
     }
 
     @Override

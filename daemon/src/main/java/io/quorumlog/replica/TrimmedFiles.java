@@ -80,7 +80,7 @@ final class TrimmedFiles {
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
         final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
         final int near =
-                raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex() == Long.MAX_VALUE
+                raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex(0) == Long.MAX_VALUE
                         ? nearMember(raft, nowNs)
                         : 0;
         final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);

@@ -480,7 +480,7 @@ public class FakeLog implements Consensus, LogView, Admin {
 
     /** Streams are tested with real replicas. Here there are none. */
     @Override
-    public boolean awaitsDisk(final DiskUse use) {
+    public boolean awaitsDisk(final DiskUse use, final long arrivedNs) {
         return false;
     }
 

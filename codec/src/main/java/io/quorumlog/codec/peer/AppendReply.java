@@ -35,7 +35,8 @@ public final class AppendReply extends PeerMessage {
     private static final int DISK_BYTES_OFFSET = FREE_BYTES_OFFSET + SIZE_OF_LONG;
     private static final int FILE_BYTES_OFFSET = DISK_BYTES_OFFSET + SIZE_OF_LONG;
     private static final int TABLE_BYTES_OFFSET = FILE_BYTES_OFFSET + SIZE_OF_LONG;
-    public static final int MAX_LENGTH = TABLE_BYTES_OFFSET + SIZE_OF_LONG;
+    private static final int LOG_BYTES_OFFSET = TABLE_BYTES_OFFSET + SIZE_OF_LONG;
+    private static final int MAX_LENGTH = LOG_BYTES_OFFSET + SIZE_OF_LONG;
 
     private static final int REFUSED = 1;
     private static final int BLANK = 2;
@@ -162,8 +163,14 @@ public final class AppendReply extends PeerMessage {
         return this;
     }
 
-    /** Adds the sender's free and total disk space, the size of its largest log file, and its {@code table-bytes}. */
-    public void capacity(final long freeBytes, final long diskBytes, final long fileBytes, final long tableBytes) {
+    /** Adds the sender's free and total disk space, its largest log file, its {@code table-bytes} and its log's size. */
+    public void capacity(
+            final long freeBytes,
+            final long diskBytes,
+            final long fileBytes,
+            final long tableBytes,
+            final long logBytes) {
+        longAt(LOG_BYTES_OFFSET, logBytes);
         longAt(FREE_BYTES_OFFSET, freeBytes);
         longAt(DISK_BYTES_OFFSET, diskBytes);
         longAt(FILE_BYTES_OFFSET, fileBytes);
@@ -171,7 +178,7 @@ public final class AppendReply extends PeerMessage {
         frameLength(MAX_LENGTH);
     }
 
-    /** Whether the following four values exist. */
+    /** Whether the following values exist. */
     public boolean hasCapacity() {
         return frameLength() >= MAX_LENGTH;
     }
@@ -186,6 +193,10 @@ public final class AppendReply extends PeerMessage {
 
     public long fileBytes() {
         return longAt(FILE_BYTES_OFFSET);
+    }
+
+    public long logBytes() {
+        return longAt(LOG_BYTES_OFFSET);
     }
 
     public long tableBytes() {

@@ -2,10 +2,12 @@ package io.quorumlog.command.reply;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.Await;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Completion;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
@@ -85,6 +87,9 @@ public final class ReplyStage {
     static void endBatch(final Command command, final Result result, final CommandContext context) {
         if (result.changes() > 0 && command.is(CommandFlag.ENDS_BATCH)) {
             context.proposer().endBatch();
+            if (DiskUse.of(command) == DiskUse.DELETIONS && command.level() >= Level.STREAMS) {
+                context.admin().onSpaceReleased();
+            }
         }
     }
 

@@ -121,7 +121,11 @@ final class TransactionRun implements Transaction.Run {
         final int effectBytes = BatchAppends.effectBytes(transaction);
         if (!batch.open(
                 mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes, this::onBatchEnded)) {
-            return Outcome.AFTER_APPENDS_RESUME;
+            // Only a deletion outside a transaction may use the disk's reserve.
+            final String noRoom = context.consensus().diskError(DiskUse.COPIES, 0);
+            return noRoom == null
+                    ? Outcome.AFTER_APPENDS_RESUME
+                    : abort(DISCARDED + noRoom + "; send deletions without MULTI");
         }
         appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
