@@ -104,6 +104,7 @@ final class FaultPlan {
     final long clockLieLengthNs;
 
     // Disks.
+    final DiskPlan disks;
     final long leastFlushNs;
     final long mostFlushNs;
     final int slowFlushPerMillion;
@@ -168,19 +169,23 @@ final class FaultPlan {
                         ? MembershipPlan.draw(seed)
                         : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
         nodes = membership.nodes();
+        disks = DiskPlan.draw(seed, nodes);
+        // Finite disks take time to fill, and only the log fills them. No retention setting frees them.
+        final boolean isFinite = disks.isFinite();
         // Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
         final boolean isFixed = !membership.changes();
-        durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND;
+        durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND + (isFinite ? 8 * SECOND : 0);
         final boolean fast = random.percent(25);
         heartbeatNs = (fast ? 10 : 50) * MILLISECOND;
         electionTimeoutNs = (fast ? 60 : 300) * MILLISECOND;
-        maxEntryBytes = random.percent(20) ? 100 * KIB : 2 * KIB;
-        final int usualFileBytes = 2 * maxEntryBytes + (int) random.betweenByMagnitude(8 * KIB, 64 * KIB);
+        maxEntryBytes = !isFinite && random.percent(20) ? 100 * KIB : 2 * KIB;
+        final int usualFileBytes =
+                isFinite ? DiskPlan.FILE_BYTES : 2 * maxEntryBytes + (int) random.betweenByMagnitude(8 * KIB, 64 * KIB);
         pageCache = random.percent(10);
 
         clients = (int) random.between(1, 4);
         pipeline = random.percent(50) ? (int) random.betweenByMagnitude(1, 32) : 1;
-        requestMeanNs = random.betweenByMagnitude(4 * MILLISECOND, 100 * MILLISECOND);
+        requestMeanNs = random.betweenByMagnitude((isFinite ? 40 : 4) * MILLISECOND, 100 * MILLISECOND);
         final int usualPayloadBytes = isScripted
                 ? maxEntryBytes
                 : (int) random.betweenByMagnitude(8, random.percent(30) ? maxEntryBytes : 200);
@@ -230,7 +235,8 @@ final class FaultPlan {
         // Drawn last, so that the plans of before stay what they were.
         shapes = random.percent(50);
         stallsPerMillion = random.percent(30) ? (int) random.betweenByMagnitude(100, 5_000) : 0;
-        fullDiskMeanNs = random.percent(20) ? random.betweenByMagnitude(2 * electionTimeoutNs, 4 * SECOND) : 0;
+        fullDiskMeanNs =
+                !isFinite && random.percent(20) ? random.betweenByMagnitude(2 * electionTimeoutNs, 4 * SECOND) : 0;
         fullDiskLengthNs = random.betweenByMagnitude(electionTimeoutNs / 4, 6 * electionTimeoutNs);
         unreservedPercent = random.percent(50) ? (int) random.between(10, 90) : 0;
         flippedBitMeanNs = random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
@@ -241,14 +247,14 @@ final class FaultPlan {
         clockLieLengthNs = random.betweenByMagnitude(10 * MILLISECOND, 2 * SECOND);
         ways = new Ways(random, nodes, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
         // Streams need the newest level, which a cluster with old members often never reaches.
-        final boolean mayBeOld = isFixed && (!WriterPlan.hasStreams(seed) || seed % 5 == 0);
+        final boolean mayBeOld = isFixed && !isFinite && (!WriterPlan.hasStreams(seed) || seed % 5 == 0);
         upgrades = mayBeOld && random.percent(30);
         // Not drawn, so that the other seeds keep their random numbers.
         olderLevel = WriterPlan.hasWriters(seed) && seed % 3 == 0 ? Level.STREAMS : Level.FIRST;
         firstLevel = mayBeOld && random.percent(upgrades ? 50 : 20) ? olderLevel : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
-        final boolean trims = (upgrades || firstLevel > Level.FIRST) && random.percent(80);
+        final boolean trims = !isFinite && (upgrades || firstLevel > Level.FIRST) && random.percent(80);
         fileBytes = trims && random.percent(80)
                 ? 2 * maxEntryBytes + (int) random.betweenByMagnitude(KIB, 8 * KIB)
                 : usualFileBytes;
@@ -273,6 +279,9 @@ final class FaultPlan {
     public String toString() {
         final StringJoiner text = new StringJoiner(" ");
         text.add(membership.toString());
+        if (disks.isFinite()) {
+            text.add(disks.toString());
+        }
         text.add("electionTimeout=" + electionTimeoutNs / MILLISECOND + "ms");
         text.add("delay=" + leastDelayNs / MICROSECOND + ".." + mostDelayNs / MICROSECOND + "us");
         text.add("flush=" + leastFlushNs / MICROSECOND + ".." + mostFlushNs / MICROSECOND + "us");

@@ -67,7 +67,8 @@ final class MemberWatch {
     }
 
     private void onRaise(final int level) {
-        if (!simulation.plan().raises) {
+        // COMPACTION writes a LEVEL entry that repeats the level.
+        if (!simulation.plan().raises && level > simulation.node(member).log().level()) {
             simulation.node(member).checkThatAllSpeak(level);
         }
         if (simulation.plan().upgrades) {

@@ -129,6 +129,14 @@ enum Outcome {
     /** A member that had deleted files answered a read with messages. */
     STREAM_READ_FROM_TRIMMED_LOG,
 
+    LOG_COMPACTED,
+    /** A member's finite disk was full. */
+    RESERVE_USED,
+    /** A full cluster accepted messages again after DEL or XTRIM alone. */
+    RESUMED_AFTER_DELETION,
+    /** It also needed the command that its OOM error named. */
+    RESUMED_AFTER_COMMAND,
+
     LEARNER_ADDED,
     LEARNER_PROMOTED,
     MEMBER_REMOVED,

@@ -81,6 +81,9 @@ final class SimCaller implements SimConnection.Client {
             case "NOTLEADER" ->
                 likelyLeader = Integer.parseInt(failure.message().split(" ")[0]);
             case "NOLEADER", "UNCERTAIN" -> likelyLeader = anyMember();
+            case "OOM" -> {
+                return simulation.mayLackSpace();
+            }
             default -> {
                 return false;
             }

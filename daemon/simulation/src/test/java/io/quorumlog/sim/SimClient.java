@@ -407,7 +407,11 @@ final class SimClient implements SimConnection.Client {
             case "UNCERTAIN", "ERR" -> {
                 // An ERR is TRANSFER's, TRIM's or LEVEL's.
             }
-            default -> throw new AssertionError("client " + id + " is told " + failure.text());
+            default -> {
+                if (!failure.code().equals("OOM") || !simulation.mayLackSpace()) {
+                    throw new AssertionError("client " + id + " is told " + failure.text());
+                }
+            }
         }
     }
 }

@@ -17,6 +17,8 @@ final class SimDisk extends ForwardingRecordStream {
     /** A flush or two after files were deleted, no crash brings them back. */
     private static final long MEAN_TO_FORGET_NS = 500_000_000;
 
+    private static final long BACKGROUND_FLUSH_NS = 1_000_000_000;
+
     private final Simulation simulation;
     private final int member;
     private final SimRandom random;
@@ -37,6 +39,7 @@ final class SimDisk extends ForwardingRecordStream {
     private boolean pagesLost;
 
     private long flushCovers;
+    private long flushBeganNs;
     /** Begins and ends of flushes: one that another process began, or that was ended early, is not ended again. */
     private int flushes;
 
@@ -71,7 +74,10 @@ final class SimDisk extends ForwardingRecordStream {
      * and what stands behind it until then.
      */
     void requestFlush(final boolean withHardState) {
-        if (simulation.plan().pageCache && !withHardState && !flushing) {
+        // Files are deleted only after a real flush, so finite disks need the product's background flush.
+        final boolean isDue =
+                simulation.plan().disks.isFinite() && simulation.queue().nowNs() - flushBeganNs >= BACKGROUND_FLUSH_NS;
+        if (simulation.plan().pageCache && !withHardState && !isDue && !flushing) {
             cachedSeq = stream.lastSeq();
             simulation.invariants().onDurable(member, seqBase + cachedSeq);
             if (cachedSeq > reportedSeq) {
@@ -83,6 +89,7 @@ final class SimDisk extends ForwardingRecordStream {
             return;
         }
         flushing = true;
+        flushBeganNs = simulation.queue().nowNs();
         final FaultPlan plan = simulation.plan();
         final boolean slow = befalls(Fault.SLOW_FLUSH, plan.slowFlushPerMillion);
         final boolean fails = befalls(Fault.FAILED_FLUSH, plan.failingFlushPerMillion);
@@ -206,6 +213,7 @@ final class SimDisk extends ForwardingRecordStream {
         rot.clear();
         lossUnderWay = false;
         copied = false;
+        room.measure(stream);
         simulation.invariants().onWipe(member);
     }
 
@@ -322,6 +330,7 @@ final class SimDisk extends ForwardingRecordStream {
     /** Cuts what recovery asks for, tells the invariants what is left, and is ready to be appended to. */
     void reopen(final RecoveredLog recovered) {
         stream.reopen(recovered);
+        room.measure(stream);
         simulation.invariants().beginRestart(member);
         rot.evidence().clear();
         final StoredFiles files = rot.undamaged(stream).storedFiles();
@@ -359,6 +368,7 @@ final class SimDisk extends ForwardingRecordStream {
         record.wrap(whole, 0, whole.capacity());
         rot.evidence().written(record, stream.lastSeq());
         simulation.node(member).watch().onRecord(record);
+        room.measure(stream);
         return position;
     }
 
@@ -392,6 +402,7 @@ final class SimDisk extends ForwardingRecordStream {
         }
         rot.onDeletedBefore(file, stream);
         stream.deleteBefore(file);
+        room.measure(stream);
         room.make();
         simulation.reached(Outcome.FILE_DELETED);
         final MemoryRecordStream deletedFrom = stream;
@@ -401,6 +412,16 @@ final class SimDisk extends ForwardingRecordStream {
     @Override
     public boolean isSpaceReserved() {
         return simulation.defect().seesRoom(room.isReserved());
+    }
+
+    @Override
+    public boolean isUsingReserve() {
+        return room.isUsingReserve();
+    }
+
+    @Override
+    public boolean isReserveLow() {
+        return room.isReserveLow();
     }
 
     @Override

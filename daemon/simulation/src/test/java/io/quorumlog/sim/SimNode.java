@@ -25,6 +25,7 @@ import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ReplicaEnvironment;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.state.Compaction;
 import io.quorumlog.status.PendingText;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.TableLimits;
@@ -312,6 +313,10 @@ final class SimNode implements ReplicaEnvironment {
 
     /** It writes a TRIM entry as the leader. Only timers trim by the settings. */
     void onTrimWritten(final long firstIndex) {
+        if (simulation.plan().disks.isFinite()) {
+            simulation.diskRules().onTrimWritten(simulation.invariants().member(id), firstIndex);
+            return;
+        }
         final long lastDeleted = log.lastClientIndexAtMost(firstIndex - 1);
         if (!isFiringTimers || lastDeleted < log.nextFirstIndex()) {
             return;
@@ -932,6 +937,16 @@ final class SimNode implements ReplicaEnvironment {
     @Override
     public TableLimits tableLimits() {
         return simulation.writerPlan().limits();
+    }
+
+    @Override
+    public Compaction initialCompaction() {
+        return simulation.plan().disks.compaction();
+    }
+
+    @Override
+    public void onDiskFull() {
+        stop();
     }
 
     @Override

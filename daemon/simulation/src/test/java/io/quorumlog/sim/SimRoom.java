@@ -2,6 +2,7 @@ package io.quorumlog.sim;
 
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.sim.invariant.BrokenInvariant;
@@ -16,10 +17,22 @@ final class SimRoom implements DiskSpace {
     /** Enough for a hard state or two. */
     private static final int LITTLE_ROOM_BYTES = 150;
 
+    /** Like the product's reserve file, that of a finite disk has five units. Client data may use three. */
+    private static final int RESERVE_UNITS = 5;
+
+    private static final int LOW_RESERVE_UNITS = 2;
+    private static final int UNITS_PER_DISK = 64;
+
     private final Simulation simulation;
     private final int member;
     private final SimRandom random;
     private final int roomForEntries;
+    private final boolean isFinite;
+    private final long totalBytes;
+    /** Counted only on a finite disk. */
+    private long storedBytes;
+
+    private long peakBytes;
     /** Nothing more can be reserved; so many bytes are left. */
     private boolean full;
 
@@ -39,6 +52,35 @@ final class SimRoom implements DiskSpace {
         this.member = member;
         this.random = random;
         roomForEntries = simulation.plan().maxEntryBytes + OWN_RECORDS_BYTES;
+        final DiskPlan disks = simulation.plan().disks;
+        isFinite = disks.isFinite();
+        totalBytes = isFinite ? disks.sizes().get(member - 1) : 10 * WANTED_FREE_BYTES;
+    }
+
+    /** The log has grown or shrunk. */
+    void measure(final RecordStream log) {
+        if (!isFinite) {
+            return;
+        }
+        final boolean hadSpace = !isUsingReserve();
+        storedBytes = log.bytes();
+        peakBytes = Math.max(peakBytes, storedBytes);
+        if (hadSpace && isUsingReserve()) {
+            simulation.trace(member, "uses its reserve", 0, 0, 0, null);
+            simulation.diskRules().onOutOfSpace();
+        }
+    }
+
+    private long bytesAbove(final int reserveUnits) {
+        return totalBytes - storedBytes - reserveUnits * (totalBytes / UNITS_PER_DISK);
+    }
+
+    boolean isReserveLow() {
+        return bytesAbove(LOW_RESERVE_UNITS) < 0;
+    }
+
+    boolean wasHalfFull() {
+        return wasFull || peakBytes > totalBytes / 2;
     }
 
     /** The disk is full: what is reserved is all that there is. */
@@ -81,11 +123,14 @@ final class SimRoom implements DiskSpace {
 
     @Override
     public long totalBytes() {
-        return 10 * WANTED_FREE_BYTES;
+        return totalBytes;
     }
 
     @Override
     public long freeBytes() {
+        if (isFinite) {
+            return Math.max(0, bytesAbove(RESERVE_UNITS));
+        }
         return full ? 0 : isShort.getAsBoolean() ? WANTED_FREE_BYTES - 1 : 2 * WANTED_FREE_BYTES;
     }
 
@@ -96,7 +141,7 @@ final class SimRoom implements DiskSpace {
 
     @Override
     public boolean isUsingReserve() {
-        return false;
+        return bytesAbove(RESERVE_UNITS) < 0;
     }
 
     /** A flush hangs: what is reserved may be used up meanwhile. */
@@ -114,7 +159,7 @@ final class SimRoom implements DiskSpace {
 
     /** Whether the next entry finds room, and what closes a file before it. */
     boolean isReserved() {
-        promised = !unreserved && (!full || leftBytes >= roomForEntries);
+        promised = !unreserved && bytesAbove(0) >= roomForEntries && (!full || leftBytes >= roomForEntries);
         return promised;
     }
 

@@ -25,6 +25,7 @@ final class SimStreamClient {
     private final boolean isReader;
     private int messages;
     private int successes;
+    private String refusal = "";
 
     /** @param isReader whether it only reads, on any member */
     SimStreamClient(final Simulation simulation, final int id, final boolean isReader, final SimRandom random) {
@@ -55,6 +56,18 @@ final class SimStreamClient {
         } else if (caller.inFlight() < PIPELINE) {
             sendAny();
         }
+    }
+
+    /** Connects to the likely leader if necessary, and returns whether the pipeline has room. */
+    boolean maySend() {
+        return (caller.checkConnection() || caller.connectToLeader()) && caller.inFlight() < PIPELINE;
+    }
+
+    /** The last OOM error since the previous call; empty if there was none. */
+    String takeRefusal() {
+        final String last = refusal;
+        refusal = "";
+        return last;
     }
 
     boolean isAnswered() {
@@ -252,6 +265,9 @@ final class SimStreamClient {
     }
 
     private void onFailure(final String request, final Reply.Failure failure) {
+        if (failure.code().equals("OOM")) {
+            refusal = failure.text();
+        }
         if (!failure.text().startsWith("ERR the cluster is at feature level") && !caller.redirect(failure)) {
             throw new AssertionError(request + " is told " + failure.text());
         }

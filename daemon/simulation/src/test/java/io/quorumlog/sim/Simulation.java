@@ -68,6 +68,8 @@ final class Simulation {
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
+    private final List<SimProducer> producers = new ArrayList<>();
+    private final DiskRules diskRules;
 
     private final SimRandom laterClients;
     private int lastClientId;
@@ -116,7 +118,7 @@ final class Simulation {
         while (plan.membership.changes() && operators.size() < OPERATORS) {
             operators.add(new SimOperator(this, ++id, random.split()));
         }
-        while (WriterPlan.hasStreams(seed) && streamClients.size() < STREAM_CLIENTS) {
+        while ((WriterPlan.hasStreams(seed) || plan.disks.isFinite()) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
         while (WriterPlan.hasGroups(seed) && groupClients.size() < STREAM_CLIENTS) {
@@ -125,6 +127,10 @@ final class Simulation {
         while (WriterPlan.hasTransactions(seed) && transactionClients.size() < STREAM_CLIENTS) {
             transactionClients.add(new SimTransactionClient(this, ++id, transactionClients.isEmpty(), random.split()));
         }
+        if (plan.disks.isFinite()) {
+            producers.add(new SimProducer(this, ++id, random.split()));
+        }
+        diskRules = new DiskRules(this);
         lastClientId = id;
         laterClients = random.split();
         membershipLiveness = new MembershipLiveness(this, operators);
@@ -146,9 +152,10 @@ final class Simulation {
                 new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split())).run();
                 return;
             }
-            for (final SimClient client : clients) {
-                client.start();
+            if (!DiskPlan.hasOnlyStreams(seed)) {
+                Arrays.stream(clients).forEach(SimClient::start);
             }
+            producers.forEach(producer -> queue.at(0, producer::step));
             writers.forEach(writer -> queue.at(0, writer::step));
             freshReaders.forEach(reader -> queue.at(0, reader::step));
             streamClients.forEach(client -> queue.at(0, client::step));
@@ -168,6 +175,7 @@ final class Simulation {
                 reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
                 return;
             }
+            producers.forEach(SimProducer::checkThatWritesResume);
             comeToBeWhole();
             plan.ways.shorten(SOUND_SHARE);
             faults.breakMinority();
@@ -537,6 +545,10 @@ final class Simulation {
         return invariants;
     }
 
+    DiskRules diskRules() {
+        return diskRules;
+    }
+
     SimNetwork network() {
         return network;
     }
@@ -583,6 +595,11 @@ final class Simulation {
             }
         }
         return leader;
+    }
+
+    /** Whether an OOM error can be justified. A report may arrive late, so the past counts too. */
+    boolean mayLackSpace() {
+        return Arrays.stream(nodes).anyMatch(node -> node.disk().room().wasHalfFull());
     }
 
     /** Whether the safety phase is over. */

@@ -20,6 +20,7 @@ class SimulationTest {
     private static final long STREAM_SEEDS = 30;
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
+    private static final int DISK_SEEDS = 12;
     private static final int MISTAKE_SEEDS = 30;
     private static final int FURTHER_TRANSACTION_SEEDS = 72;
 
@@ -35,6 +36,7 @@ class SimulationTest {
         tally.add(runAfter(WriterPlan.STREAM_BLOCK + STREAM_SEEDS, 3));
         tally.add(runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS, 1));
         tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS, 1));
+        tally.add(runAfter(DiskPlan.BLOCK + DISK_SEEDS, 3));
         assertTrue(tally.events() > 1_000 * SAMPLE_SEEDS);
     }
 
@@ -49,6 +51,7 @@ class SimulationTest {
         tally.add(run(WriterPlan.STREAM_BLOCK + 1, WriterPlan.STREAM_BLOCK + STREAM_SEEDS));
         tally.add(run(WriterPlan.GROUP_BLOCK + 1, WriterPlan.GROUP_BLOCK + GROUP_SEEDS));
         tally.add(run(WriterPlan.TRANSACTION_BLOCK + 1, WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS));
+        tally.add(runAfter(DiskPlan.BLOCK, DISK_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 

@@ -889,17 +889,17 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
-            "list.index(slot) < target",
+            "list.oldest(slot) < target",
             "true"),
     CLEANER_THAT_NEVER_MOVES(
             "56",
-            "the cleaner's budget allows no move",
+            "the cleaner passes every stream without a move",
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("Liveness"),
-            "stream/cleaner/CleanerBudget.java",
-            "(target <= waivedBefore || credit > 0)",
-            "false"),
+            "stream/cleaner/Cleaner.java",
+            "!mover.move(target)",
+            "true"),
     ALL_THAT_SHOWS_COPIES(
             "56",
             "ALL returns a moved message again",
@@ -908,7 +908,43 @@ enum SourceDefect implements KnownMistake {
             Set.of("AllIsInLogOrder"),
             "log/LogReader.java",
             "passInternal(cursor, limitIndex, false)",
-            "passInternal(cursor, limitIndex, true)");
+            "passInternal(cursor, limitIndex, true)"),
+    COMPACTION_THAT_TRIMS_PLAIN_ENTRIES(
+            "60",
+            "compaction does not stop at the first plain entry",
+            DiskPlan.BLOCK + 1,
+            30,
+            Set.of("PlainEntriesAreKept"),
+            "replica/CleaningPolicy.java",
+            "compacts ? firstPlain()",
+            "compacts ? raft.commitIndex() + 1"),
+    COMPACTION_THAT_IGNORES_OFF(
+            "60",
+            "a low disk starts compaction although it is off",
+            DiskPlan.BLOCK + 1,
+            30,
+            Set.of("OffTrimsNothing"),
+            "replica/CleaningPolicy.java",
+            "log.compaction() == Compaction.AUTO",
+            "true"),
+    COMPACTION_THAT_NEVER_STARTS(
+            "60",
+            "a low disk does not start automatic compaction",
+            DiskPlan.BLOCK + 1,
+            30,
+            Set.of("WritesResume"),
+            "replica/CleaningPolicy.java",
+            "log.compaction() == Compaction.AUTO",
+            "false"),
+    LEADER_THAT_IGNORES_OTHER_DISKS(
+            "60",
+            "a leader accepts writes as long as its own disk has space",
+            DiskPlan.BLOCK + 1,
+            30,
+            Set.of("MajorityHasSpace"),
+            "replica/MemberCapacity.java",
+            "atMost > spare",
+            "false");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -41,7 +41,7 @@ record WriterPlan(
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
-        return seed / BLOCK % 2 != 0 || hasFailovers(seed);
+        return seed / BLOCK % 2 != 0 || hasFailovers(seed) || DiskPlan.includes(seed);
     }
 
     private static boolean hasFailovers(final long seed) {
@@ -69,7 +69,7 @@ record WriterPlan(
     static WriterPlan draw(final long seed, final SimRandom random) {
         final boolean failovers = hasFailovers(seed);
         return new WriterPlan(
-                (int) random.between(1, 4),
+                DiskPlan.hasOnlyStreams(seed) ? 0 : (int) random.between(1, 4),
                 random.below(3) + (failovers ? 1 : 0),
                 (int) random.between(0, 100),
                 random.percent(70) ? (int) random.between(1, 6) : 0,

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -27,7 +28,14 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
 
     /** Each message has one field, whose name is the MAXLEN or MINID of its XADD, and whose value is unique. */
     public record Message(String stream, String id, String trimming, String value, long index) {
+        /** Every state of a stream repeats its messages, so a backlog would otherwise take quadratic memory in payloads. */
+        private static final Map<ObservedEntry, Message> DECODED = Collections.synchronizedMap(new WeakHashMap<>());
+
         static Message of(final ObservedEntry entry) {
+            return DECODED.computeIfAbsent(entry, Message::decode);
+        }
+
+        private static Message decode(final ObservedEntry entry) {
             final ByteBuffer payload =
                     ByteBuffer.wrap(entry.payload()).order(LITTLE_ENDIAN).position(Long.BYTES);
             final String id = payload.getLong() + "-" + payload.getLong();

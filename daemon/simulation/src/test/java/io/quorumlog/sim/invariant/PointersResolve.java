@@ -16,6 +16,9 @@ final class PointersResolve extends SimulationInvariant {
     /** The end and the base of each member's log at its last check. */
     private final Map<Integer, List<Long>> checked = new HashMap<>();
 
+    /** The lowest live index by the index and term of a log's end, which saves decoding the same streams for each member. */
+    private final Map<List<Long>, Long> lowestIndexes = new HashMap<>();
+
     private final StreamsAreLinearizable streams;
 
     PointersResolve(final CommittedLog committed, final TableIsReplay tables, final StreamsAreLinearizable streams) {
@@ -41,11 +44,16 @@ final class PointersResolve extends SimulationInvariant {
         if (baseIndex == 0 || member.endsWithinBatch() || position.equals(checked.put(member.id(), position))) {
             return;
         }
+        final List<Long> end = List.of(member.lastIndex(), member.lastTerm());
+        if (lowestIndexes.getOrDefault(end, 0L) > baseIndex) {
+            return;
+        }
         // Nodes are newer than their messages. Those without a live message may be gone, and are committed.
         final Map<String, ObservedStream> all = ObservedStream.all(
                 tables.rowsAfter(member.lastIndex(), member.lastTerm()),
                 index -> index > baseIndex ? member.entry(index) : committed.entry(index));
         all.forEach((name, stream) -> {
+            lowestIndexes.merge(end, stream.lowestIndex(), Math::min);
             if (stream.lowestIndex() <= baseIndex) {
                 throw broken(member + " lacks the entries up to " + baseIndex + ", but " + name + " is " + stream);
             }

@@ -1,0 +1,56 @@
+package io.quorumlog.sim;
+
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.ObservedMember;
+import io.quorumlog.state.Compaction;
+import java.util.List;
+
+/** The safety rules of runs with finite disks. Those have no retention setting, so only commands and compaction trim. */
+final class DiskRules {
+    private final Simulation simulation;
+    private boolean mayCompact;
+    /** The highest index of any TRIM command so far. */
+    private long commandedBefore;
+
+    DiskRules(final Simulation simulation) {
+        this.simulation = simulation;
+        mayCompact = simulation.plan().disks.compaction() != Compaction.OFF;
+    }
+
+    /** A client sends the command that an OOM error has named. */
+    void onCommand(final String command) {
+        if (command.startsWith("TRIM ")) {
+            commandedBefore = Math.max(commandedBefore, Long.parseLong(command.substring("TRIM ".length())));
+        } else {
+            mayCompact = true;
+        }
+    }
+
+    /** Even without compaction, a leader extends a commanded trim over entries that no client can read. */
+    void onTrimWritten(final ObservedMember leader, final long firstIndex) {
+        for (long index = Math.max(commandedBefore, leader.baseIndex() + 1); index < firstIndex; index++) {
+            final byte kind = leader.entry(index).kind();
+            if (kind == RecordKind.CLIENT) {
+                throw new BrokenInvariant("PlainEntriesAreKept", leader + " trims the plain entry " + index);
+            }
+            if (!mayCompact && (commandedBefore == 0 || kind == RecordKind.MESSAGE)) {
+                throw new BrokenInvariant("OffTrimsNothing", leader + " trims entry " + index + " without a command");
+            }
+        }
+        if (mayCompact && commandedBefore == 0) {
+            simulation.reached(Outcome.LOG_COMPACTED);
+        }
+    }
+
+    /** A member has begun to use its reserve. */
+    void onOutOfSpace() {
+        simulation.reached(Outcome.RESERVE_USED);
+        final List<Integer> full = simulation.members().stream()
+                .filter(id -> simulation.node(id).disk().room().isUsingReserve())
+                .toList();
+        if (2 * full.size() > simulation.members().size()) {
+            throw new BrokenInvariant("MajorityHasSpace", "the disks of members " + full + " are full");
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.quorumlog.sim;
+
+import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.StreamsAreLinearizable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Fills finite disks with a backlog and a capped stream, and reacts to OOM errors as their text advises. */
+final class SimProducer {
+    private static final String BACKLOG = "backlog";
+    private static final Pattern ADVICE = Pattern.compile("send (TRIM \\d+|COMPACTION \\w+) to release");
+    private static final int PADDING_BYTES = 1_500;
+    private static final long MEAN_PAUSE_NS = 8_000_000;
+    private static final long RETRY_NS = 100_000_000;
+    /** Longer than a leader lets a write wait for the cleaner. */
+    private static final long PATIENCE_NS = 40_000_000_000L;
+
+    private final Simulation simulation;
+    private final SimRandom random;
+    private final SimStreamClient client;
+
+    SimProducer(final Simulation simulation, final int id, final SimRandom random) {
+        this.simulation = simulation;
+        this.random = random;
+        client = new SimStreamClient(simulation, id, false, random.split());
+    }
+
+    /** Takes a step during the faults, and schedules the next one. */
+    void step() {
+        if (simulation.isHealed()) {
+            return;
+        }
+        simulation.queue().after(random.waitNs(MEAN_PAUSE_NS), this::step);
+        if (!client.maySend()) {
+            return;
+        }
+        final String refusal = client.takeRefusal();
+        if (!refusal.isEmpty() && random.percent(5)) {
+            deleteBacklog();
+            follow(refusal);
+        } else {
+            add(random.percent(simulation.plan().disks.backlogPercent()), (int) random.between(0, PADDING_BYTES));
+        }
+    }
+
+    /** Fills a healed cluster. After a deletion and at most one command, it must accept a third of a disk again. */
+    void checkThatWritesResume() {
+        String refusal = "";
+        for (long bytes = 0; refusal.isEmpty(); bytes += PADDING_BYTES) {
+            check(bytes < 2 * DiskPlan.MAX_DISK_BYTES, "the backlog is never refused");
+            refusal = await(() -> add(true, PADDING_BYTES));
+        }
+        refusal = await(this::deleteBacklog);
+        check(refusal.isEmpty(), "a deletion is told " + refusal);
+
+        final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
+        boolean hasFollowedAdvice = false;
+        long bytes = 0;
+        while (bytes < DiskPlan.MIN_DISK_BYTES / 3) {
+            final String error = await(() -> add(false, PADDING_BYTES));
+            if (error.isEmpty()) {
+                bytes += PADDING_BYTES;
+            } else if (!hasFollowedAdvice && ADVICE.matcher(error).find()) {
+                hasFollowedAdvice = true;
+                check(await(() -> follow(error)).isEmpty(), "the command is refused that is named by " + error);
+            } else {
+                check(simulation.queue().nowNs() < deadlineNs, "long after a deletion, XADD is told " + error);
+                simulation.pass(RETRY_NS);
+            }
+        }
+        simulation.reached(hasFollowedAdvice ? Outcome.RESUMED_AFTER_COMMAND : Outcome.RESUMED_AFTER_DELETION);
+    }
+
+    private void add(final boolean isBacklog, final int padding) {
+        client.add(isBacklog ? BACKLOG : "capped", null, isBacklog ? "1000000" : "8", padding);
+    }
+
+    private void deleteBacklog() {
+        final StreamsAreLinearizable streams = simulation.invariants().streams();
+        final String lastId = streams.stream(streams.now(), BACKLOG).lastId();
+        client.change(random.percent(50) ? "DEL " + BACKLOG : "XTRIM " + BACKLOG + " MINID " + lastId);
+    }
+
+    private void follow(final String refusal) {
+        final Matcher advice = ADVICE.matcher(refusal);
+        if (advice.find()) {
+            simulation.diskRules().onCommand(advice.group(1));
+            client.call(advice.group(1), reply -> {});
+        }
+    }
+
+    /** Repeats a request through leader changes. Returns its OOM error, or an empty string if it succeeds. */
+    private String await(final Runnable request) {
+        final long deadlineNs = simulation.queue().nowNs() + PATIENCE_NS;
+        while (true) {
+            awaitReplies(deadlineNs);
+            client.takeRefusal();
+            final int before = client.successes();
+            if (client.maySend()) {
+                request.run();
+                awaitReplies(deadlineNs);
+            }
+            final String refusal = client.takeRefusal();
+            if (client.successes() > before || !refusal.isEmpty()) {
+                return refusal;
+            }
+            check(simulation.queue().nowNs() < deadlineNs, "no leader accepts a request");
+            simulation.pass(RETRY_NS);
+        }
+    }
+
+    private void awaitReplies(final long deadlineNs) {
+        while (!client.isAnswered()) {
+            check(simulation.queue().nowNs() < deadlineNs, "a request is not answered");
+            simulation.pass(MEAN_PAUSE_NS);
+        }
+    }
+
+    private static void check(final boolean holds, final String otherwise) {
+        if (!holds) {
+            throw new BrokenInvariant("WritesResume", otherwise);
+        }
+    }
+}
