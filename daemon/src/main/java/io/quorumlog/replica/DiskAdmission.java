@@ -95,7 +95,7 @@ final class DiskAdmission {
         final Capacity full = capacity.limiting(use);
         return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
                 + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
-                + (isSpaceHeld()
+                + (isSpaceHeld() && !needsForcedCleaning()
                         ? advice()
                         : "free some space, or remove old messages with XTRIM or DEL"
                                 + (command().isEmpty() ? "" : ", and then " + advice()));
