@@ -102,6 +102,10 @@ public final class StagedBatch {
         return lastIndex + count;
     }
 
+    public boolean hasNoSpillsLeft() {
+        return spillsLeft == 0;
+    }
+
     public boolean spills() {
         return spills;
     }

@@ -749,6 +749,22 @@ class ClientConnectionTest {
     }
 
     @Test
+    void sessionThatEndsWithinAPipelineStillDeliversItsReplies() throws Exception {
+        final String text = "x".repeat(4000);
+        final String requests = ("PING " + text + "\r\n").repeat(3000) + "QUIT\r\n" + "PING\r\n".repeat(8 * MEBIBYTE);
+        final List<Thread> senders = new ArrayList<>();
+        final Socket socket = clientWithWindow(1 << 16);
+        try {
+            sendBeside(senders, socket, requests.getBytes(ISO_8859_1));
+            await().atMost(TestNode.PATIENCE).until(() -> !senders.get(0).isAlive());
+            socket.shutdownOutput();
+            assertTrue(readAll(socket).endsWith(text + "\r\n+OK\r\n"));
+        } finally {
+            end(List.of(socket), senders);
+        }
+    }
+
+    @Test
     void pipelineBeyondTheBufferIsClosedAfterThirtySeconds() throws Exception {
         final AtomicLong aheadNs = new AtomicLong();
         node.close();

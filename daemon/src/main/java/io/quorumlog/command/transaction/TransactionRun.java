@@ -220,7 +220,7 @@ final class TransactionRun implements Transaction.Run {
 
     /** Scattered deletions can change more index nodes than a batch holds. The next attempt then spills them. */
     private @Nullable Outcome checkLimits() {
-        if (isOversized() && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
+        if (isOversized() && batch.hasNoSpillsLeft() && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
             transaction.allowSpills(2 * Math.max(deletedIds, transaction.spills()));
             batch.discard();
             return Outcome.YIELD;

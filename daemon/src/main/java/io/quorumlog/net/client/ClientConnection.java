@@ -117,7 +117,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             onWritable();
         }
         if (isReady(SelectionKey.OP_READ) || transport().mayHoldBytes() || hasBufferedRequests()) {
-            if (isLingering) {
+            if (isLingering || mustDiscard()) {
                 discardInput();
             } else if (!mayRead() && mustReadAhead()) {
                 readAhead(nowNs - lastMovedNs);
@@ -127,6 +127,25 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                 settle();
             }
         }
+    }
+
+    /** A client that is still sending its pipeline would never read the last replies. */
+    private boolean mustDiscard() {
+        return isFinished && !inputEnded && !session.isUnauthenticated();
+    }
+
+    private void releasePipeline() {
+        if (pipeline != null) {
+            pipeline.release();
+            pipeline = null;
+        }
+    }
+
+    boolean holdsStalledPipeline(final long nowNs) {
+        return !isPipelinePaused
+                && hasBufferedRequests()
+                && !output.isEmpty()
+                && nowNs - lastMovedNs >= NetLimits.STALLED_INPUT_NS;
     }
 
     private boolean hasBufferedRequests() {
@@ -155,7 +174,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
                             + " MiB that could be buffered; send shorter pipelines");
             close();
         } else if (isPipelinePaused) {
-            clients.addPausedPipeline(this);
+            clients.addPausedPipeline(this, stalledNs >= NetLimits.PIPELINE_CHECK_NS);
         }
     }
 
@@ -527,6 +546,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         if (session.isFinished() && !isFinished) {
             isFinished = true;
             releaseHeld();
+            releasePipeline();
             if (session.isHttp()) {
                 clients.logClosed(this, "HTTP is not supported on this port");
             } else if (session.isTlsHello()) {
@@ -536,7 +556,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             }
         }
         final boolean mayRead = mayRead();
-        interestIn(SelectionKey.OP_READ, mayRead || mustReadAhead());
+        interestIn(SelectionKey.OP_READ, mayRead || mustReadAhead() || mustDiscard());
         if (isFinished && output.isEmpty() && !transport().hasUnwritten()) {
             end();
         } else if (mayRead && (transport().mayHoldBytes() || hasBufferedRequests())) {
@@ -572,7 +592,12 @@ public final class ClientConnection extends Connection implements ReplyOutput {
         while (budget > 0) {
             final int count = channel.read(clients.sharedInput().space());
             if (count < 0) {
-                close();
+                inputEnded = true;
+                if (isLingering) {
+                    close();
+                } else {
+                    settle();
+                }
                 return;
             }
             if (count == 0) {
@@ -602,9 +627,7 @@ public final class ClientConnection extends Connection implements ReplyOutput {
             closeSocket();
             session.close();
             releaseHeld();
-            if (pipeline != null) {
-                pipeline.release();
-            }
+            releasePipeline();
             clients.onClosed(this);
         }
     }

@@ -75,6 +75,7 @@ public final class ClientConnections {
     private long nowNs;
     private long stallCheckNs;
     private long pipelineCheckNs;
+    private boolean isPipelineMemoryWanted;
     private long budgetEndNs;
 
     /**
@@ -228,6 +229,10 @@ public final class ClientConnections {
      */
     public void fireTimers() {
         closeDeadClients(deadClientDetector.fireTimers(nowNs, count > 0));
+        if (isPipelineMemoryWanted && nowNs - pipelineCheckNs >= 0) {
+            isPipelineMemoryWanted = false;
+            closeStalledPipelines();
+        }
         while (!pausedPipelines.isEmpty() && nowNs - pipelineCheckNs >= 0) {
             pausedPipelines.pollFirst().resumePipeline();
         }
@@ -333,6 +338,15 @@ public final class ClientConnections {
             if (remotes.contains(Sockets.remote(connection.channel))) {
                 logClosed(connection, "unreachable: no response for more than a minute");
                 connection.close();
+            }
+        }
+    }
+
+    private void closeStalledPipelines() {
+        for (int i = count - 1; i >= 0; i--) {
+            if (all[i].holdsStalledPipeline(nowNs)) {
+                logClosed(all[i], "it has read no reply for 30 seconds, and other pipelines need its memory");
+                all[i].close();
             }
         }
     }
@@ -487,7 +501,8 @@ public final class ClientConnections {
         resumed.addLast(connection);
     }
 
-    void addPausedPipeline(final ClientConnection connection) {
+    void addPausedPipeline(final ClientConnection connection, final boolean lacksMemory) {
+        isPipelineMemoryWanted |= lacksMemory;
         pipelineCheckNs = pausedPipelines.isEmpty() ? nowNs + NetLimits.PIPELINE_CHECK_NS : pipelineCheckNs;
         pausedPipelines.addLast(connection);
     }
