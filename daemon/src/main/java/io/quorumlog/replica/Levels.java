@@ -58,6 +58,7 @@ final class Levels {
         this.peers = peers;
         this.identity = identity;
         startedNs = nowNs;
+        nextLookNs = nowNs;
         encodeIdentity();
     }
 
