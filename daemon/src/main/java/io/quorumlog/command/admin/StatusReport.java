@@ -50,8 +50,8 @@ final class StatusReport {
         if (isWanted(request, SERVER)) {
             report.line().append("# Server");
             report.key("redis_version").append(HelloCommand.REDIS_VERSION);
-            report.key("redis_mode").append(redisMode);
             report.key("arch_bits").append(Long.SIZE);
+            report.key("redis_mode").append(redisMode);
         }
         if (isWanted(request, ascii("CLIENTS"))) {
             report.line().append("# Clients");
