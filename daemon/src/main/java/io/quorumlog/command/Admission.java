@@ -108,7 +108,9 @@ public final class Admission {
     /** Whether the command needs space in the table or on a disk that may soon be freed. */
     public static boolean awaitsRoom(final Command command, final CommandContext context) {
         return context.consensus().awaitsDisk(DiskUse.of(command), context.arrivedNs())
-                || (command.is(CommandFlag.GROWS_GROUP) && context.streams().awaitsPruning());
+                || (command.is(CommandFlag.GROWS_GROUP)
+                        && context.streams().awaitsPruning()
+                        && diskError(command, context) == null);
     }
 
     /** A request that may repeat an earlier one must still get that one's result, so its handler asks the disk itself. */

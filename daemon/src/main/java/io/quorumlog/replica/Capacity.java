@@ -25,6 +25,9 @@ final class Capacity {
     long logBytes;
     /** What is left once it has stored all of the leader's log. */
     long freeBytes;
+    // When it was last sent entries while it was full, and its match index then.
+    long offeredNs;
+    long offeredAtIndex = -1;
 
     Capacity(final int member) {
         this.member = member;

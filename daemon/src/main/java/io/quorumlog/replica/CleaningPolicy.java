@@ -125,26 +125,27 @@ final class CleaningPolicy {
             erasedBefore = trimmed;
         }
         long goal = Math.max(worthwhile, Math.min(erasedBefore, log.endOfClosedFile(erasedBefore)));
-        // A full follower can't store the trim that would free it. It gets a snapshot once the file with its next entry
-        // is gone.
-        final long stuck = capacity.stuckIndex(log.bytes() + 2 * capacity.fileBytes());
-        if (stuck > log.baseIndex() && stuck < limit) {
+        final long stuck = stuckIndex();
+        if (stuck > 0) {
             log.closeFileOf(stuck);
-            goal = Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck)));
+            goal = stuck < limit ? Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck))) : goal;
         }
         if (goal <= log.releasedBefore()) {
             return;
         }
-        long end = Math.min(goal, samples.endAfterLive(stepBytes()));
+
         final boolean isFull = capacity.room(DiskUse.COPIES) < 0;
-        end = isFull ? Math.max(end, Math.min(goal, log.endOfClosedFile(log.releasedBefore()))) : end;
+
         fullDiskBytes = isFull
                 ? Math.max(
                         Math.min(FULL_DISK_BYTES, capacity.fileBytes() / 4),
                         capacity.limiting(DiskUse.COPIES).freeBytes)
                 : 0;
+        final long end = Math.min(
+                goal, isFull ? samples.endAfterLive(fullDiskBytes * 3 / 4) - 1 : samples.endAfterLive(stepBytes()));
         // On a full disk, a step must release a file with the space that is left.
-        if ((isFull && end >= samples.endAfterLive(fullDiskBytes))
+        if (end <= log.releasedBefore()
+                || (isFull && end < Math.min(goal, log.endOfClosedFile(log.releasedBefore())))
                 || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
             return;
         }
@@ -152,6 +153,19 @@ final class CleaningPolicy {
         isStepOpen = true;
         isErasing = end > worthwhile;
         cleaner.start(end);
+    }
+
+    /** The next entry of a full follower that a snapshot would free; 0 if there is none. */
+    private long stuckIndex() {
+        final long stuck = capacity.stuckIndex(log.bytes() + 2 * capacity.fileBytes());
+        return stuck > log.baseIndex() && stuck <= raft.commitIndex() ? stuck : 0;
+    }
+
+    /** A full follower can't store a trim. It gets a snapshot once the log is trimmed to here; 0 if none waits for that. */
+    long endForFullFollower() {
+        final long stuck = stuckIndex();
+        final long end = stuck == 0 ? 0 : log.endOfClosedFile(stuck);
+        return end > Math.max(stuck, log.nextFirstIndex()) ? end : 0;
     }
 
     /** The live bytes of a step. Long steps write fewer rows, and short ones release files sooner. */

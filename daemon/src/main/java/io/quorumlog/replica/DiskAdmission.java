@@ -30,6 +30,7 @@ final class DiskAdmission {
     private long majorityHadRoomNs;
     private long nextWarningNs;
     private long releasedNs;
+    private long firstReleasedNs;
     private long nextFullWarningNs = Long.MIN_VALUE;
 
     DiskAdmission(
@@ -68,7 +69,11 @@ final class DiskAdmission {
 
     /** Lets writes wait again instead of failing, because a command may be about to free space. */
     void onRelease(final long nowNs) {
-        releasedNs = nowNs;
+        // An application that deletes all the time must not make each write of a pipeline wait in turn.
+        firstReleasedNs = releasedNs < majorityHadRoomNs || nowNs - firstReleasedNs > 2 * LONGEST_WAIT_NS
+                ? nowNs
+                : firstReleasedNs;
+        releasedNs = Math.min(nowNs, firstReleasedNs + LONGEST_WAIT_NS / 2);
     }
 
     /** A minority's disks only give the cleaner a head start. */
@@ -109,7 +114,7 @@ final class DiskAdmission {
 
     /** Where cleaning would be worthwhile beyond the trim point; 0 if nowhere. */
     private long worthwhileEnd() {
-        final long end = cleaning.bestEnd(Long.MAX_VALUE, true);
+        final long end = Math.max(cleaning.bestEnd(Long.MAX_VALUE, true), cleaning.endForFullFollower());
         return end > log.nextFirstIndex() ? end : 0;
     }
 
@@ -124,7 +129,7 @@ final class DiskAdmission {
     private boolean isSpaceHeld() {
         return needsForcedCleaning()
                 || (worthwhileEnd() > 0
-                        && samples.garbageBytes() >= capacity.fileBytes()
+                        && (samples.garbageBytes() >= capacity.fileBytes() || cleaning.endForFullFollower() > 0)
                         && !command().isEmpty());
     }
 

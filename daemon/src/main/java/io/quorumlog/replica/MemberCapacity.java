@@ -13,6 +13,7 @@ import io.quorumlog.raft.RoleKind;
 import io.quorumlog.stream.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class MemberCapacity {
     private static final long UNLIMITED = Long.MAX_VALUE / 4;
+    private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ReplicaLog log;
     private final ReplicaEnvironment surroundings;
@@ -32,6 +34,7 @@ final class MemberCapacity {
     /** How many of those may lack room. */
     private int spare;
 
+    private long nowNs;
     private int voters;
     private boolean hasStreams;
     private boolean isTight;
@@ -80,12 +83,27 @@ final class MemberCapacity {
         }
     }
 
+    /** A full follower refuses entries as fast as they come, so it is offered them slowly until it makes progress. */
+    boolean maySendTo(final int member) {
+        final Capacity report = reports.of(member);
+        if (report.term == 0 || report.reportedFreeBytes > 0) {
+            return true;
+        }
+        if (report.matchIndex == report.offeredAtIndex && nowNs - report.offeredNs < OFFER_PAUSE_NS) {
+            return false;
+        }
+        report.offeredAtIndex = report.matchIndex;
+        report.offeredNs = nowNs;
+        return true;
+    }
+
     void onMembership() {
         reports.removeIf((id, report) -> !directory.members().contains(id));
     }
 
     /** To be called before an iteration's requests. */
-    void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes) {
+    void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes, final long now) {
+        nowNs = now;
         own.diskBytes = disk.totalBytes();
         own.freeBytes = disk.isUsingReserve() ? 0 : disk.freeBytes();
         if (!hasStreams && streams.count() > 0) {

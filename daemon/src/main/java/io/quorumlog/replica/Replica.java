@@ -275,7 +275,7 @@ public final class Replica implements ReplicaPort {
 
         raft.time(now, wallClockMs);
         consensus.time(now);
-        capacity.update(raft, streams, retention.limits().freeBytes());
+        capacity.update(raft, streams, retention.limits().freeBytes(), now);
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
         sessions.setPolicy(surroundings.accessPolicy());
     }
@@ -478,7 +478,7 @@ public final class Replica implements ReplicaPort {
         long deadlineNs = Math.min(
                 Math.min(raft.deadlineNs(), sessions.deadlineNs()),
                 Math.min(shutdownDeadlineNs, Math.min(markDeadlineNs, commitMarkDeadlineNs)));
-        for (int i = 0; i < tasks.size(); i++) {
+        for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
         return table.isLoading() ? nowNs : deadlineNs;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
+import java.util.Collections;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -199,6 +200,10 @@ class DiskAdmissionTest {
         cluster.run(30_000);
         assertTrue(full.log.lastIndex() < leader.log.lastIndex());
         find("(WARN this member's disk is full)", full.environment.notices());
+        final int[] frames = {0};
+        full.afterFrame = () -> frames[0]++;
+        cluster.run(1000);
+        assertTrue(frames[0] < 100, frames[0] + " frames per second");
 
         if (getsLargerDisk) {
             full.disk.size = leader.disk.size;
@@ -209,5 +214,19 @@ class DiskAdmissionTest {
         write(50, CAPPED);
         assertAllServe("XRANGE capped - +");
         assertFalse(full.disk.isUsingReserve());
+    }
+
+    @Test
+    void smallTrimsCannotFillTheDisk() {
+        start("off", 20_000, 20_000, 20_000);
+        for (int i = 0; i < 100; i++) {
+            leader.ask(Collections.nCopies(50, "XADD small * f v").toArray(String[]::new));
+        }
+        for (final Member member : cluster.members) {
+            member.disk.otherBytes = member.disk.freeBytes() - (2 << 20);
+        }
+        cluster.run(RECLAIM_MS);
+        assertTrue(untilRefused(i -> "XTRIM small MAXLEN " + (4999 - i)).endsWith("must remove half of a stream"));
+        write(1, "XTRIM small MAXLEN 1");
     }
 }

@@ -702,6 +702,10 @@ final class SimNode implements ReplicaEnvironment {
         return replica.levelRefusal(level, level) != null;
     }
 
+    String reclaimCommand() {
+        return replica.figures().status().space().releasedBy();
+    }
+
     /** Whether a member said that it speaks the first level only. */
     boolean takesForOld(final int other) {
         return theirLevels[other] == Level.FIRST;

@@ -69,6 +69,24 @@ final class SimProducer {
             }
         }
         simulation.reached(hasFollowedAdvice ? Outcome.RESUMED_AFTER_COMMAND : Outcome.RESUMED_AFTER_DELETION);
+        awaitFullFollowers();
+    }
+
+    /** They recover once the leader has deleted files. That may take the command in STATUS, and 45 seconds with a slow reader. */
+    private void awaitFullFollowers() {
+        final long deadlineNs = simulation.queue().nowNs() + 2 * PATIENCE_NS;
+        String command = "";
+        while (simulation.members().stream()
+                .anyMatch(id -> simulation.node(id).disk().room().isReserveLow())) {
+            check(simulation.queue().nowNs() < deadlineNs, "a follower stays full");
+            final SimNode leader = simulation.leader();
+            if (command.isEmpty() && leader != null) {
+                command = leader.reclaimCommand();
+                final String named = command;
+                check(named.isEmpty() || await(() -> send(named)).isEmpty(), named + " is refused");
+            }
+            simulation.pass(RETRY_NS);
+        }
     }
 
     private void add(final boolean isBacklog, final int padding) {
@@ -84,9 +102,13 @@ final class SimProducer {
     private void follow(final String refusal) {
         final Matcher advice = ADVICE.matcher(refusal);
         if (advice.find()) {
-            simulation.diskRules().onCommand(advice.group(1));
-            client.call(advice.group(1), reply -> {});
+            send(advice.group(1));
         }
+    }
+
+    private void send(final String command) {
+        simulation.diskRules().onCommand(command);
+        client.call(command, reply -> {});
     }
 
     /** Repeats a request through leader changes. Returns its OOM error, or an empty string if it succeeds. */

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class LogSamples {
     private static final int SAMPLES = 512;
     private static final int LEAST_SPACING_BYTES = 256;
-    private static final int READS_PER_SLICE = 32;
+
     /** Of a move's entries after its last copy. */
     private static final int MAX_PATH_ENTRIES = 16;
 
@@ -62,7 +62,7 @@ public final class LogSamples {
             final ReplicaLog log, final ReplicatedTable table, final Proposer proposer, final Streams streams) {
         this.log = log;
         this.streams = streams;
-        work = new WorkBudget(table.rows(), READS_PER_SLICE);
+        work = new WorkBudget(table.rows(), table.limits().streamSeeks());
         tree = new StreamTree(new StreamReader(log, proposer, work, 0));
     }
 
