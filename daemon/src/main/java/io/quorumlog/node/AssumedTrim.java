@@ -39,7 +39,7 @@ final class AssumedTrim {
     }
 
     /** Stops the node before it counts toward a majority, unless it leads or the leader has trimmed the entries too. */
-    void onBlankStateEnded(final int leaderId) {
+    void beforeBlankStateEnds(final int leaderId) {
         if (leaderId != nodeId && isUnconfirmed()) {
             throw new StorageException("this copy lacks the entries up to " + missingUpTo + ", which leader " + leaderId
                     + " has not trimmed: start this member without data, and the leader copies the log to it");

@@ -182,8 +182,12 @@ record NodeEnvironment(
     }
 
     @Override
+    public void beforeBlankStateEnds(final int leaderId) {
+        assumedTrim.beforeBlankStateEnds(leaderId);
+    }
+
+    @Override
     public void onBlankStateEnded(final long term, final int leaderId) {
-        assumedTrim.onBlankStateEnded(leaderId);
         blankState.onEnded(term, leaderId);
     }
 

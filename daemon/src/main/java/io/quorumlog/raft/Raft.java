@@ -483,6 +483,7 @@ public final class Raft {
         if (!blankState.isBlank()) {
             return false;
         }
+        effects.beforeBlankStateEnds(leaderId);
         blankState.end();
         if (votedFor == NONE) {
             votedFor = leaderId;

@@ -44,6 +44,9 @@ public interface RaftEffects {
      */
     void onFarMember(int member, long roundTripNs, long fittingTimeoutNs);
 
+    /** Called before the end of the blank state is written, so that a node that stops here restarts blank. */
+    default void beforeBlankStateEnds(final int leaderId) {}
+
     /** This member is blank no more; {@code leaderId} brought it up to date, or founds the cluster. */
     void onBlankStateEnded(long term, int leaderId);
 

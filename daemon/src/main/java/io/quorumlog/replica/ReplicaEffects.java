@@ -67,7 +67,9 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public long sendEntries(final int to, final AppendEntries message, final long firstIndex, final int maxBytes) {
         final long last = lastIndexFor(to);
-        return firstIndex > last ? firstIndex - 1 : entries.send(to, message, firstIndex, last, maxBytes);
+        return firstIndex > last || !capacity.maySendTo(to)
+                ? firstIndex - 1
+                : entries.send(to, message, firstIndex, last, maxBytes);
     }
 
     /** A member that does not speak the level to come gets no entry from the one on that raises it. */
@@ -107,6 +109,11 @@ final class ReplicaEffects implements RaftEffects {
     @Override
     public void onFarMember(final int member, final long roundTripNs, final long fittingTimeoutNs) {
         surroundings.onFarMember(member, roundTripNs, fittingTimeoutNs);
+    }
+
+    @Override
+    public void beforeBlankStateEnds(final int leaderId) {
+        surroundings.beforeBlankStateEnds(leaderId);
     }
 
     @Override

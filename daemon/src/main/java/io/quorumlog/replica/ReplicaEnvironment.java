@@ -123,6 +123,9 @@ public interface ReplicaEnvironment {
      */
     void onFarMember(int member, long roundTripNs, long fittingTimeoutNs);
 
+    /** Called before the end of the blank state is written, so that a node that stops here restarts blank. */
+    default void beforeBlankStateEnds(final int leaderId) {}
+
     /** Called when this member stops being blank: {@code leaderId} brought it up to date or bootstraps the cluster. */
     void onBlankStateEnded(long term, int leaderId);
 

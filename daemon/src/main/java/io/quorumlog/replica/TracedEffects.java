@@ -63,6 +63,11 @@ final class TracedEffects implements RaftEffects {
     }
 
     @Override
+    public void beforeBlankStateEnds(final int leaderId) {
+        effects.beforeBlankStateEnds(leaderId);
+    }
+
+    @Override
     public void onBlankStateEnded(final long term, final int leaderId) {
         effects.onBlankStateEnded(term, leaderId);
     }
