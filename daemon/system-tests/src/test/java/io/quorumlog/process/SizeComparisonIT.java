@@ -20,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compares a cluster with Redis at request sizes up to the documented limits: a work budget must never change a result. */
 @Tag("slow")
 final class SizeComparisonIT {
+    /** Detects a hang. A request with 100,000 scattered IDs makes as many disk reads before it replies. */
+    private static final int REPLY_TIMEOUT_MS = 90_000;
+
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster(3, cluster -> {
         cluster.startAll();
@@ -130,7 +133,10 @@ final class SizeComparisonIT {
 
     private void connect(final ProcessCluster cluster) {
         final int leader = cluster.awaitAllFollow();
-        mirror = new RedisMirror(cluster.client(leader), cluster.client(leader % cluster.size() + 1), redis.client());
+        mirror = new RedisMirror(
+                cluster.client(leader).timeoutMs(REPLY_TIMEOUT_MS),
+                cluster.client(leader % cluster.size() + 1).timeoutMs(REPLY_TIMEOUT_MS),
+                redis.client());
         scenarios = new SizeScenarios(mirror);
     }
 }
