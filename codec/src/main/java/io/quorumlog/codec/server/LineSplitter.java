@@ -19,15 +19,15 @@ final class LineSplitter {
      *
      * @param lineEnd where the line's ending begins in the request's buffer.
      */
-    static void split(final Request request, final int lineEnd) {
-        final DirectBuffer buffer = request.buffer();
+    static void split(Request request, int lineEnd) {
+        DirectBuffer buffer = request.buffer();
         int restOfLine = NONE;
         int payload = NONE;
         int index = blanksEnd(buffer, request.start(), lineEnd);
         while (index < lineEnd) {
-            final int count = request.argumentCount();
-            final boolean last = count == restOfLine || count == MAX_ARGUMENTS - 1;
-            final int end = last ? lineEnd : wordEnd(buffer, index, lineEnd);
+            int count = request.argumentCount();
+            boolean last = count == restOfLine || count == MAX_ARGUMENTS - 1;
+            int end = last ? lineEnd : wordEnd(buffer, index, lineEnd);
             request.add(index - request.start(), end - index);
             if (count == 0) {
                 payload = request.payloadArgument() == 0 ? NONE : request.payloadArgument();
@@ -41,7 +41,7 @@ final class LineSplitter {
     }
 
     /** Splits a stream command again if it has quotes. Its arguments are then in a copy, because the line may be parsed again. */
-    static void unquote(final Request request, final int lineEnd) {
+    static void unquote(Request request, int lineEnd) {
         boolean hasQuote = false;
         for (int i = 1; i < request.argumentCount(); i++) {
             hasQuote |= QuotedWords.isQuote(request.buffer().getByte(request.argumentOffset(i)));
@@ -49,39 +49,39 @@ final class LineSplitter {
         if (!hasQuote || !request.isAsInRedis()) {
             return;
         }
-        final byte[] line = new byte[lineEnd - request.start()];
+        byte[] line = new byte[lineEnd - request.start()];
         request.buffer().getBytes(request.start(), line);
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[line.length + Long.BYTES]);
-        final QuotedWords words = new QuotedWords(line);
+        UnsafeBuffer copy = new UnsafeBuffer(new byte[line.length + Long.BYTES]);
+        QuotedWords words = new QuotedWords(line);
         request.begin(true);
         request.wrap(copy, 0);
         for (int at = 0; words.hasNext(); ) {
-            final byte[] word = words.next();
+            byte[] word = words.next();
             copy.putBytes(at, word);
             request.add(at, word.length);
             at += word.length;
         }
     }
 
-    static boolean hasBlank(final DirectBuffer buffer, final int from, final int to) {
+    static boolean hasBlank(DirectBuffer buffer, int from, int to) {
         return wordEnd(buffer, from, to) < to;
     }
 
-    private static int blanksEnd(final DirectBuffer buffer, int index, final int lineEnd) {
+    private static int blanksEnd(DirectBuffer buffer, int index, int lineEnd) {
         while (index < lineEnd && isBlank(buffer.getByte(index))) {
             index++;
         }
         return index;
     }
 
-    private static int wordEnd(final DirectBuffer buffer, int index, final int lineEnd) {
+    private static int wordEnd(DirectBuffer buffer, int index, int lineEnd) {
         while (index < lineEnd && !isBlank(buffer.getByte(index))) {
             index++;
         }
         return index;
     }
 
-    private static boolean isBlank(final byte b) {
+    private static boolean isBlank(byte b) {
         return b == ' ' || b == '\t';
     }
 }

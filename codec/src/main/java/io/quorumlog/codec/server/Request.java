@@ -48,8 +48,8 @@ public final class Request {
      *
      * @param line without its ending; a blank one has no arguments.
      */
-    public static Request ofLine(final byte[] line) {
-        final Request request = new Request();
+    public static Request ofLine(byte[] line) {
+        Request request = new Request();
         request.begin(true);
         request.wrap(new UnsafeBuffer(line), 0);
         LineSplitter.split(request, line.length);
@@ -62,14 +62,14 @@ public final class Request {
     }
 
     /** A copy of argument {@code i}. */
-    public byte[] argumentBytes(final int i) {
-        final byte[] copy = new byte[argumentLength(i)];
+    public byte[] argumentBytes(int i) {
+        byte[] copy = new byte[argumentLength(i)];
         buffer.getBytes(argumentOffset(i), copy);
         return copy;
     }
 
     /** Where argument {@code i} begins in {@link #buffer()}. */
-    public int argumentOffset(final int i) {
+    public int argumentOffset(int i) {
         return start
                 + (checked(i) < MAX_ARGUMENTS
                         ? offsets[i]
@@ -77,7 +77,7 @@ public final class Request {
     }
 
     /** Length of argument {@code i} in bytes. */
-    public int argumentLength(final int i) {
+    public int argumentLength(int i) {
         return checked(i) < MAX_ARGUMENTS
                 ? lengths[i]
                 : later.select(i, buffer, start).length();
@@ -98,8 +98,8 @@ public final class Request {
      *
      * @param upperCaseAscii the word in upper-case ASCII.
      */
-    public boolean argumentEqualsIgnoreCase(final int i, final byte[] upperCaseAscii) {
-        final int length = argumentLength(i);
+    public boolean argumentEqualsIgnoreCase(int i, byte[] upperCaseAscii) {
+        int length = argumentLength(i);
         return length == upperCaseAscii.length && startsWithIgnoreCase(argumentOffset(i), length, upperCaseAscii);
     }
 
@@ -115,7 +115,7 @@ public final class Request {
 
     /** Whether it is a stream or key command. */
     public boolean isAsInRedis() {
-        final Command command = command();
+        Command command = command();
         return command != null && command.is(CommandFlag.AS_IN_REDIS);
     }
 
@@ -124,19 +124,19 @@ public final class Request {
         if (!inline || argumentCount < MAX_ARGUMENTS || !isAsInRedis()) {
             return false;
         }
-        final int last = argumentCount - 1;
+        int last = argumentCount - 1;
         return last >= MAX_ARGUMENTS
                 || LineSplitter.hasBlank(buffer, argumentOffset(last), argumentOffset(last) + argumentLength(last));
     }
 
     boolean echoesText() {
-        final Command command = command();
+        Command command = command();
         return command != null && command.is(CommandFlag.ECHOES_TEXT);
     }
 
     /** Where the command has an entry's payload; 0 if it has none. */
     int payloadArgument() {
-        final Command command = command();
+        Command command = command();
         return command == null ? 0 : command.payloadArgument();
     }
 
@@ -145,19 +145,19 @@ public final class Request {
      * empty, sign, blank, overflow, and a leading zero. Redis and the lengths of RESP headers refuse a leading zero
      * too. So each number has only one spelling, and none is taken for octal.
      */
-    public long argumentAsLong(final int i) {
+    public long argumentAsLong(int i) {
         return argumentAsLong(i, 0);
     }
 
     /** Like {@link #argumentAsLong(int)}, for what follows a prefix of the argument. */
-    public long argumentAsLong(final int i, final int prefixLength) {
-        final int length = argumentLength(i) - prefixLength;
-        final int offset = argumentOffset(i) + prefixLength;
+    public long argumentAsLong(int i, int prefixLength) {
+        int length = argumentLength(i) - prefixLength;
+        int offset = argumentOffset(i) + prefixLength;
         if (length <= 0 || length > MAX_LONG_DIGITS) {
             return NOT_A_NUMBER;
         }
-        final int leading = (length - 1) % Long.BYTES + 1; // Whole groups of eight digits follow these.
-        final long first = characters(offset, leading);
+        int leading = (length - 1) % Long.BYTES + 1; // Whole groups of eight digits follow these.
+        long first = characters(offset, leading);
         if (length > 1 && (byte) first == '0') {
             return NOT_A_NUMBER;
         }
@@ -165,7 +165,7 @@ public final class Request {
         if (length <= Long.BYTES) {
             return high;
         }
-        final long low = eightDigits(buffer.getLong(offset + length - Long.BYTES, LITTLE_ENDIAN) ^ ZEROS);
+        long low = eightDigits(buffer.getLong(offset + length - Long.BYTES, LITTLE_ENDIAN) ^ ZEROS);
         if (length > 2 * Long.BYTES) {
             high = join(high, eightDigits(buffer.getLong(offset + leading, LITTLE_ENDIAN) ^ ZEROS));
         }
@@ -173,7 +173,7 @@ public final class Request {
     }
 
     /** Returns a word that starts with up to eight characters, the first in the lowest byte. Its rest is undefined. */
-    private long characters(final int offset, final int count) {
+    private long characters(int offset, int count) {
         if (offset + Long.BYTES <= buffer.capacity()) {
             return buffer.getLong(offset, LITTLE_ENDIAN);
         }
@@ -185,30 +185,30 @@ public final class Request {
     }
 
     /** Appends eight digits to a number. 19 digits reach 10^19 - 1 < 2^64, so an overflow shows in the sign. */
-    private static long join(final long high, final long low) {
-        final long value = high * 100_000_000 + low;
+    private static long join(long high, long low) {
+        long value = high * 100_000_000 + low;
         return (high | low | value) < 0 ? NOT_A_NUMBER : value;
     }
 
     /** Converts eight digit values at once, the first in the lowest byte. Every APPENDONCE has an ID of about 16 digits. */
-    private static long eightDigits(final long digits) {
+    private static long eightDigits(long digits) {
         if (((digits | (digits + 0x0606_0606_0606_0606L)) & 0xF0F0_F0F0_F0F0_F0F0L) != 0) {
             return NOT_A_NUMBER; // a byte is above 9
         }
-        final long pairs = (digits * 10 + (digits >>> 8)) & 0x00FF_00FF_00FF_00FFL;
-        final long fours = (pairs * 100 + (pairs >>> 16)) & 0x0000_FFFF_0000_FFFFL;
+        long pairs = (digits * 10 + (digits >>> 8)) & 0x00FF_00FF_00FF_00FFL;
+        long fours = (pairs * 100 + (pairs >>> 16)) & 0x0000_FFFF_0000_FFFFL;
         return (fours * 10_000 + (fours >>> 32)) & 0xFFFF_FFFFL;
     }
 
     /** Whether argument {@code i} consists of digits with a leading zero, and is no number for that reason. */
-    public boolean hasLeadingZero(final int i) {
-        final int length = argumentLength(i);
-        final int offset = argumentOffset(i);
+    public boolean hasLeadingZero(int i) {
+        int length = argumentLength(i);
+        int offset = argumentOffset(i);
         if (length < 2 || buffer.getByte(offset) != '0') {
             return false;
         }
         for (int k = 1; k < length; k++) {
-            final byte b = buffer.getByte(offset + k);
+            byte b = buffer.getByte(offset + k);
             if (b < '0' || b > '9') {
                 return false;
             }
@@ -220,26 +220,26 @@ public final class Request {
      * Argument {@code i} for an error message: at most {@link RespLimits#MAX_ECHO_BYTES} bytes of UTF-8 on one line,
      * cut between characters; control characters and what is no UTF-8 become {@code ?}.
      */
-    public String echo(final int i) {
-        final int length = argumentLength(i);
-        final int offset = argumentOffset(i);
+    public String echo(int i) {
+        int length = argumentLength(i);
+        int offset = argumentOffset(i);
         int cut = Math.min(length, MAX_ECHO_BYTES);
         while (cut < length && cut > MAX_ECHO_BYTES - 4 && (buffer.getByte(offset + cut) & 0xC0) == 0x80) {
             cut--; // the byte behind the cut continues a character: leave that character out
         }
-        final byte[] bytes = new byte[cut];
+        byte[] bytes = new byte[cut];
         buffer.getBytes(offset, bytes);
         return printable(new String(bytes, StandardCharsets.UTF_8));
     }
 
     /** The text with each character that is not for a line of text replaced by {@code ?}. */
-    static String printable(final String text) {
-        final StringBuilder line = new StringBuilder(text.length());
+    static String printable(String text) {
+        StringBuilder line = new StringBuilder(text.length());
         text.codePoints().forEach(c -> line.appendCodePoint(isPrintable(c) ? c : '?'));
         return line.toString();
     }
 
-    private static boolean isPrintable(final int c) {
+    private static boolean isPrintable(int c) {
         return switch (Character.getType(c)) {
             case Character.CONTROL,
                     Character.FORMAT,
@@ -251,7 +251,7 @@ public final class Request {
         };
     }
 
-    boolean startsWithIgnoreCase(final int offset, final int length, final byte[] upperCaseAscii) {
+    boolean startsWithIgnoreCase(int offset, int length, byte[] upperCaseAscii) {
         if (length < upperCaseAscii.length) {
             return false;
         }
@@ -267,7 +267,7 @@ public final class Request {
         return true;
     }
 
-    void begin(final boolean inline) {
+    void begin(boolean inline) {
         this.inline = inline;
         if (argumentCount > KEPT_ARGUMENTS) {
             later = null;
@@ -277,14 +277,14 @@ public final class Request {
     }
 
     /** Begins an array whose command word needs no lookup. */
-    void begin(final Command command, final int wordOffset, final int wordLength) {
+    void begin(Command command, int wordOffset, int wordLength) {
         begin(false);
         add(wordOffset, wordLength);
         knownCommand = command;
     }
 
     /** The request's bytes are in {@code buffer} now, and all offsets count from {@code start}. */
-    void wrap(final DirectBuffer buffer, final int start) {
+    void wrap(DirectBuffer buffer, int start) {
         this.buffer = buffer;
         this.start = start;
     }
@@ -293,14 +293,14 @@ public final class Request {
         return start;
     }
 
-    void add(final int relativeOffset, final int length) {
+    void add(int relativeOffset, int length) {
         if (argumentCount >= offsets.length) {
             if (argumentCount >= MAX_ARGUMENTS) {
                 later = later == null ? new LaterArguments() : later;
                 later.add(argumentCount++, relativeOffset, length);
                 return;
             }
-            final int capacity = Math.min(2 * argumentCount, MAX_ARGUMENTS);
+            int capacity = Math.min(2 * argumentCount, MAX_ARGUMENTS);
             offsets = Arrays.copyOf(offsets, capacity);
             lengths = Arrays.copyOf(lengths, capacity);
         }
@@ -313,13 +313,13 @@ public final class Request {
      * The request's bytes were thrown away, except for {@code length} bytes of the command word, which are in
      * {@code kept}.
      */
-    void keepOnlyCommand(final DirectBuffer kept, final int length) {
+    void keepOnlyCommand(DirectBuffer kept, int length) {
         wrap(kept, 0);
         offsets[0] = 0;
         lengths[0] = length;
     }
 
-    private int checked(final int i) {
+    private int checked(int i) {
         if (i < 0 || i >= argumentCount) {
             throw new IndexOutOfBoundsException("argument " + i + " of " + argumentCount);
         }

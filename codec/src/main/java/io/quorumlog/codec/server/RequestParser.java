@@ -154,7 +154,7 @@ public final class RequestParser {
     /**
      * @param maxPayloadBytes largest payload that is not skipped, 0 to {@link RespLimits#MAX_BULK_BYTES}.
      */
-    public RequestParser(final int maxPayloadBytes) {
+    public RequestParser(int maxPayloadBytes) {
         if (maxPayloadBytes < 0 || maxPayloadBytes > MAX_BULK_BYTES) {
             throw new IllegalArgumentException("maxPayloadBytes=" + maxPayloadBytes + ": 0 to " + MAX_BULK_BYTES);
         }
@@ -166,13 +166,13 @@ public final class RequestParser {
      * Says whether requests are held that are larger than a longest line, as at the beginning. If not, they are skipped:
      * for clients that may not send any. Counts from the next bulk string on.
      */
-    public void holdLarge(final boolean yes) {
-        final int line = MAX_INLINE_BYTES + 2;
+    public void holdLarge(boolean yes) {
+        int line = MAX_INLINE_BYTES + 2;
         maxRequestBytes = yes ? Math.max(maxPayloadBytes + MAX_OVERHEAD_BYTES, line) : line;
     }
 
     /** Holds up to this many bytes of an array with more than {@link RespLimits#MAX_ARGUMENTS} elements, if that is more. */
-    public void holdLongLists(final int bytes) {
+    public void holdLongLists(int bytes) {
         longListBytes = bytes;
     }
 
@@ -189,7 +189,7 @@ public final class RequestParser {
      * Parses one request from {@code buffer[offset, limit)}. The byte at {@code offset} must be the one behind the last
      * consumed; see the class comment.
      */
-    public Result parse(final DirectBuffer buffer, final int offset, final int limit) {
+    public Result parse(DirectBuffer buffer, int offset, int limit) {
         if (isRetained) {
             isRetained = false;
             request.wrap(buffer, offset);
@@ -214,7 +214,7 @@ public final class RequestParser {
                         index = appendOnceBegins(index);
                         continue;
                     }
-                    final boolean array = buffer.getByte(index) == '*';
+                    boolean array = buffer.getByte(index) == '*';
                     state = array ? State.ARRAY_LENGTH : State.INLINE;
                     if (array) {
                         proxyHeader.pass();
@@ -284,7 +284,7 @@ public final class RequestParser {
      * More than the last call had, and at most {@link #maxRequestBytes()}.
      */
     public int bytesNeeded() {
-        final int next = state == State.BULK_BODY && !skipping ? scanned + bodyLeft + 2 : scanned + 1;
+        int next = state == State.BULK_BODY && !skipping ? scanned + bodyLeft + 2 : scanned + 1;
         return isLongList() && !skipping
                 ? Math.max(next, Math.min(maxRequestBytes(), next + (argumentsLeft - 1) * MIN_BULK_BYTES))
                 : next;
@@ -292,7 +292,7 @@ public final class RequestParser {
 
     /** After NEED_MORE: a size for the buffer. Clients that each grew theirs in steps could all wait for each other. */
     public int bytesExpected() {
-        final long likely = isLongList() ? Math.max(2L * bytesNeeded(), (long) arrayLength * ID_BULK_BYTES) : 0;
+        long likely = isLongList() ? Math.max(2L * bytesNeeded(), (long) arrayLength * ID_BULK_BYTES) : 0;
         return (int) Math.max(bytesNeeded(), Math.min(maxRequestBytes(), likely));
     }
 
@@ -343,12 +343,12 @@ public final class RequestParser {
         digits = 0;
     }
 
-    private Result needMore(final int seen) {
+    private Result needMore(int seen) {
         scanned = seen;
         return Result.NEED_MORE;
     }
 
-    private Result skip(final int seen) {
+    private Result skip(int seen) {
         if (seen == 0) {
             return Result.NEED_MORE;
         }
@@ -358,14 +358,14 @@ public final class RequestParser {
         return Result.SKIPPING;
     }
 
-    private int fail(final String reason, final int index) {
+    private int fail(String reason, int index) {
         error = reason;
         failure = Result.PROTOCOL_ERROR;
         state = State.FAILED;
         return index;
     }
 
-    private Result done(final Result result, final int length) {
+    private Result done(Result result, int length) {
         state = State.DONE;
         consumed = length;
         return result;
@@ -373,14 +373,14 @@ public final class RequestParser {
 
     // Arrays: one method a state; each returns where to go on.
 
-    private static boolean isAppend(final DirectBuffer buffer, final int index, final int limit) {
+    private static boolean isAppend(DirectBuffer buffer, int index, int limit) {
         return limit - index >= APPEND_HEAD.capacity()
                 && buffer.getLong(index, LITTLE_ENDIAN) == APPEND_HEAD_FIRST
                 && buffer.getLong(index + Long.BYTES, LITTLE_ENDIAN) == APPEND_HEAD_SECOND
                 && buffer.getByte(index + 2 * Long.BYTES) == '$';
     }
 
-    private int appendBegins(final int index) {
+    private int appendBegins(int index) {
         proxyHeader.pass();
         request.begin(Command.APPEND, APPEND_WORD_OFFSET, APPEND_WORD_LENGTH);
         argumentsLeft = 1;
@@ -388,14 +388,14 @@ public final class RequestParser {
         return index + APPEND_HEAD.capacity();
     }
 
-    private static boolean isAppendOnce(final DirectBuffer buffer, final int index, final int limit) {
+    private static boolean isAppendOnce(DirectBuffer buffer, int index, int limit) {
         return limit - index >= ONCE_HEAD_LENGTH
                 && buffer.getLong(index, LITTLE_ENDIAN) == ONCE_HEAD_FIRST
                 && buffer.getLong(index + Long.BYTES, LITTLE_ENDIAN) == ONCE_HEAD_SECOND
                 && buffer.getLong(index + ONCE_HEAD_LENGTH - Long.BYTES, LITTLE_ENDIAN) == ONCE_HEAD_LAST;
     }
 
-    private int appendOnceBegins(final int index) {
+    private int appendOnceBegins(int index) {
         proxyHeader.pass();
         request.begin(Command.APPENDONCE, ONCE_WORD_OFFSET, ONCE_WORD_LENGTH);
         argumentsLeft = 3;
@@ -403,12 +403,12 @@ public final class RequestParser {
         return index + ONCE_HEAD_LENGTH;
     }
 
-    private int digit(final byte b, final int max, final State whenEnded, final int index) {
+    private int digit(byte b, int max, State whenEnded, int index) {
         if (b == '\r' && digits > 0) {
             state = whenEnded;
             return index + 1;
         }
-        final boolean leadingZero = digits > 0 && number == 0;
+        boolean leadingZero = digits > 0 && number == 0;
         if (b < '0' || b > '9' || leadingZero || 10 * number + (b - '0') > max) {
             return fail(invalidLength(), index);
         }
@@ -421,7 +421,7 @@ public final class RequestParser {
         return state == State.ARRAY_LENGTH || state == State.ARRAY_LF ? INVALID_COUNT : "invalid bulk length";
     }
 
-    private int arrayBegins(final byte b, final int index) {
+    private int arrayBegins(byte b, int index) {
         if (b != '\n') {
             return fail(invalidLength(), index);
         }
@@ -436,16 +436,16 @@ public final class RequestParser {
      * Takes whole arguments of up to 99 bytes at once, such as a command word or a number, except the last argument. The
      * result is the same as a byte at a time. Stops before {@code limit}.
      */
-    private int shortBulks(final DirectBuffer buffer, final int offset, final int from, final int limit) {
+    private int shortBulks(DirectBuffer buffer, int offset, int from, int limit) {
         int index = from;
         while (argumentsLeft > 1 && !skipping && limit - index > Long.BYTES) {
-            final long header = buffer.getLong(index, LITTLE_ENDIAN);
-            final int first = (byte) (header >>> Byte.SIZE) - '0';
-            final int second = (byte) (header >>> 2 * Byte.SIZE) - '0';
-            final boolean hasTwoDigits = first > 0 && second >= 0 && second <= 9;
-            final int body = index + (hasTwoDigits ? 5 : 4);
-            final int length = hasTwoDigits ? 10 * first + second : first;
-            final int end = body + length + 2;
+            long header = buffer.getLong(index, LITTLE_ENDIAN);
+            int first = (byte) (header >>> Byte.SIZE) - '0';
+            int second = (byte) (header >>> 2 * Byte.SIZE) - '0';
+            boolean hasTwoDigits = first > 0 && second >= 0 && second <= 9;
+            int body = index + (hasTwoDigits ? 5 : 4);
+            int length = hasTwoDigits ? 10 * first + second : first;
+            int end = body + length + 2;
             if ((byte) header != '$'
                     || first < 0
                     || first > 9
@@ -462,9 +462,9 @@ public final class RequestParser {
         return index;
     }
 
-    private int bulkType(final byte b, final int index) {
+    private int bulkType(byte b, int index) {
         if (b != '$') {
-            final String seen = b > ' ' && b < 0x7F ? String.valueOf((char) b) : "\\x" + hex(b >> 4) + hex(b);
+            String seen = b > ' ' && b < 0x7F ? String.valueOf((char) b) : "\\x" + hex(b >> 4) + hex(b);
             return fail("expected '$', got '" + seen + "'", index);
         }
         number = 0;
@@ -473,7 +473,7 @@ public final class RequestParser {
         return index + 1;
     }
 
-    private static char hex(final int b) {
+    private static char hex(int b) {
         return "0123456789abcdef".charAt(b & 0xF);
     }
 
@@ -481,11 +481,11 @@ public final class RequestParser {
      * The header of a bulk string is complete. Its bytes are kept if there is room for them and for the headers of all
      * arguments behind it; so a request that is kept fits into {@link #maxRequestBytes()} whatever comes.
      */
-    private int bulkBegins(final DirectBuffer buffer, final int offset, final int index) {
+    private int bulkBegins(DirectBuffer buffer, int offset, int index) {
         if (buffer.getByte(index) != '\n') {
             return fail(invalidLength(), index);
         }
-        final int bodyStart = index + 1 - offset;
+        int bodyStart = index + 1 - offset;
         if (number > LONG_TEXT_BYTES && argumentsLeft == 1 && request.argumentCount() == 1 && !skipping) {
             request.wrap(buffer, offset);
             if (request.echoesText()) {
@@ -494,7 +494,7 @@ public final class RequestParser {
                 return index + 1;
             }
         }
-        final long needed = discarded + bodyStart + number + 2 + (long) (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES;
+        long needed = discarded + bodyStart + number + 2 + (long) (argumentsLeft - 1) * MAX_BULK_FRAME_BYTES;
         if (needed > MAX_SKIPPED_BYTES) {
             return fail("too big request", index);
         }
@@ -511,8 +511,8 @@ public final class RequestParser {
         return index + 1;
     }
 
-    private int body(final DirectBuffer buffer, final int index, final int limit) {
-        final int present = Math.min(bodyLeft, limit - index);
+    private int body(DirectBuffer buffer, int index, int limit) {
+        int present = Math.min(bodyLeft, limit - index);
         if (skipping && request.argumentCount() == 1) {
             keepCommand(buffer, index, present);
         }
@@ -524,13 +524,13 @@ public final class RequestParser {
     }
 
     /** Keeps the command word of a request that is skipped, as far as an error would repeat it. */
-    private void keepCommand(final DirectBuffer buffer, final int index, final int length) {
-        final int room = Math.min(length, MAX_ECHO_BYTES - keptCommandLength);
+    private void keepCommand(DirectBuffer buffer, int index, int length) {
+        int room = Math.min(length, MAX_ECHO_BYTES - keptCommandLength);
         keptCommand.putBytes(keptCommandLength, buffer, index, room);
         keptCommandLength += room;
     }
 
-    private int bulkEnds(final byte b, final char expected, final State next, final int index) {
+    private int bulkEnds(byte b, char expected, State next, int index) {
         if (b != expected) {
             return fail("expected CR LF after a bulk string", index);
         }
@@ -545,7 +545,7 @@ public final class RequestParser {
         return argumentsLeft == 1 ? State.DONE : State.BULK_TYPE;
     }
 
-    private Result arrayEnds(final DirectBuffer buffer, final int offset, final int length) {
+    private Result arrayEnds(DirectBuffer buffer, int offset, int length) {
         if (request.argumentCount() == 0 || textTaken) {
             return done(Result.EMPTY_LINE, length);
         }
@@ -563,22 +563,22 @@ public final class RequestParser {
 
     private boolean payloadExceedsLimit() {
         // A payload is the last argument. Its length is checked first, which spares most requests a lookup.
-        final int last = request.argumentCount() - 1;
+        int last = request.argumentCount() - 1;
         return last > 0 && request.argumentLength(last) > maxPayloadBytes && request.payloadArgument() == last;
     }
 
     // Inline commands: looked at when the line's end is there.
 
     /** Where a line's ending begins: LF, CR LF, or CR NUL LF, which telnet makes of a CR LF in its input. */
-    private static int lineEnd(final DirectBuffer buffer, final int offset, final int lf) {
-        final int end = lf - offset >= 2 && buffer.getByte(lf - 1) == 0 ? lf - 1 : lf;
+    private static int lineEnd(DirectBuffer buffer, int offset, int lf) {
+        int end = lf - offset >= 2 && buffer.getByte(lf - 1) == 0 ? lf - 1 : lf;
         if (end > offset && buffer.getByte(end - 1) == '\r') {
             return end - 1;
         }
         return lf;
     }
 
-    private Result parseLine(final DirectBuffer buffer, final int offset, final int from, final int limit) {
+    private Result parseLine(DirectBuffer buffer, int offset, int from, int limit) {
         if (limit - offset >= 2
                 && buffer.getByte(offset) == TLS_HANDSHAKE
                 && buffer.getByte(offset + 1) == TLS_MAJOR_VERSION) {
@@ -586,14 +586,14 @@ public final class RequestParser {
             fail(TLS_REFUSAL, offset);
             return failure;
         }
-        final int longest = offset + MAX_INLINE_BYTES;
-        final int end = (int) Math.min(limit, longest + 2L); // CR LF behind a longest line
+        int longest = offset + MAX_INLINE_BYTES;
+        int end = (int) Math.min(limit, longest + 2L); // CR LF behind a longest line
         int lf = from;
         while (lf < end && buffer.getByte(lf) != '\n') {
             lf++;
         }
-        final boolean ended = lf < end;
-        final int lineEnd = lineEnd(buffer, offset, lf);
+        boolean ended = lf < end;
+        int lineEnd = lineEnd(buffer, offset, lf);
         // A CR behind a longest line may belong to its end; any other byte, or a second one, is too many.
         if (lineEnd > longest || !ended && lf > longest + 1) {
             fail("too big inline request", lf);

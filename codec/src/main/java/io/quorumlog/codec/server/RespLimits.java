@@ -57,7 +57,7 @@ public final class RespLimits {
 
     private RespLimits() {}
 
-    private static void check(final boolean holds, final String otherwise) {
+    private static void check(boolean holds, String otherwise) {
         if (!holds) {
             throw new AssertionError(otherwise);
         }
