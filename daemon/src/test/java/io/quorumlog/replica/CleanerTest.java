@@ -395,6 +395,20 @@ class CleanerTest {
     }
 
     @Test
+    void copiesFromBeforeTheDiskWasFullDoNotCountTowardItsLimit() {
+        member = new SingleMember(8 * MIB, TableLimits.DEFAULT);
+        add("a", 20, "x".repeat(100_000));
+        final long last = trimAll();
+        while (member.count(RecordKind.COPY) < 12) {
+            member.iterate();
+        }
+
+        member.disk.free = MIB;
+        member.idle(5);
+        assertTrue(member.log.baseIndex() >= last);
+    }
+
+    @Test
     void nearlyFullDiskShortensThePauseBetweenTrims() {
         final long last = trimEverySecondBesideALargeStream();
         assertTrue(member.log.baseIndex() < last);

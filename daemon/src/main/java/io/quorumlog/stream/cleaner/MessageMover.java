@@ -96,6 +96,13 @@ final class MessageMover {
             if (isReserved && (room <= 0 || log.reader().diskReads() >= lastRead)) {
                 break;
             }
+            if (!isReserved && list.count(slot) == 1) {
+                Invariant.check(
+                        list.index(slot) == oldest,
+                        "a stream lacks its oldest message (found, oldest)",
+                        list.index(slot),
+                        oldest);
+            }
             if (!isReserved || list.oldest(slot) < target) {
                 hasMoved |= list.count(slot) == 1
                         ? copy(list, slot, depth)
