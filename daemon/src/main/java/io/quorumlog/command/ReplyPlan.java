@@ -114,13 +114,17 @@ public final class ReplyPlan implements ReplyOutput {
     /** The same for several rows at once. */
     public boolean expect(final long rows) {
         listed = (int) Math.min(MAX_LISTED + 1, listed + rows);
+        return isWithinLimits();
+    }
+
+    public boolean isWithinLimits() {
         return listed <= MAX_LISTED && !isOverfull();
     }
 
     /** Makes this the result, or else an error if it has reached a limit. */
     public Result asListing(final Result result) {
         work.addSteps(bytes() / BYTES_PER_STEP);
-        return !expect(0)
+        return !isWithinLimits()
                 ? result.error(CommandError.limit("ERR the reply would exceed "
                         + (isOverfull() ? maxBytes / RequestLimits.MIB + " MiB" : MAX_LISTED + " entries")
                         + "; ask for fewer entries, or delete unused groups and consumers"))

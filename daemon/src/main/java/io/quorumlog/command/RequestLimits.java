@@ -11,6 +11,9 @@ package io.quorumlog.command;
 public record RequestLimits(
         int longListBytes, int readBytes, int transactionCommands, int transactionBytes, int queuedBytes) {
     public static final int MIB = 1024 * 1024;
+    /** What {@link #LARGE} needs, for error messages. */
+    public static final String LARGE_MEMORY = "512 MiB with the default -Xmx and table-bytes";
+
     public static final RequestLimits SMALL = new RequestLimits(MIB, 4 * MIB, 1000, MIB / 4, 8 * MIB);
     /** A transaction holds 8 MiB of data, with 100 bytes of framing per command. */
     public static final RequestLimits LARGE = new RequestLimits(8 * MIB, 32 * MIB, 20_000, 10 * MIB, 12 * MIB);

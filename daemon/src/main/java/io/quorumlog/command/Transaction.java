@@ -175,7 +175,7 @@ public final class Transaction {
         final String limit = exceeded(limits, appends + commands + 1, payloadBytes + commandBytes + length);
         if (limit != null) {
             return node.limits().equals(RequestLimits.SMALL)
-                    ? limit + "; larger ones need more memory: 512 MiB with the default -Xmx and table-bytes"
+                    ? limit + "; larger ones need more memory: " + RequestLimits.LARGE_MEMORY
                     : limit;
         }
         if (newWriter != 0 && writer != 0 && (newWriter != writer || seq <= lastSeq)) {

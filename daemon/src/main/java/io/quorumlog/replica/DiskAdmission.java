@@ -98,12 +98,13 @@ final class DiskAdmission {
             return null;
         }
         final Capacity full = capacity.limiting(use);
+        final String advice = advice();
         return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
                 + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
                 + (isSpaceHeld() && !needsForcedCleaning()
-                        ? advice()
+                        ? advice
                         : "free some space, or remove old messages with XTRIM or DEL"
-                                + (command().isEmpty() ? "" : ", and then " + advice()));
+                                + (advice.isEmpty() ? "" : ", and then " + advice));
     }
 
     NodeStatus.Space space() {
@@ -150,8 +151,13 @@ final class DiskAdmission {
         return isOff ? "COMPACTION auto" : hasPlain ? "TRIM " + (log.lastClientIndexAtMost(end - 1) + 1) : "";
     }
 
+    /** Empty if no command is needed. */
     private String advice() {
-        return "send " + command() + " to release the space; that "
+        final String command = command();
+        if (command.isEmpty()) {
+            return "";
+        }
+        return "send " + command + " to release the space; that "
                 + (cleaning.firstPlain() < advisedEnd() ? "deletes the plain entries below that index, and " : "")
                 + "shortens the history of READ ... ALL";
     }

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.DiskUse;
+import io.quorumlog.command.RequestLimits;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
@@ -268,6 +269,6 @@ final class MemberCapacity {
         }
         return small == 0
                 ? null
-                : "larger ones need more memory on member " + small + ": 512 MiB with the default -Xmx and table-bytes";
+                : "larger ones need more memory on member " + small + ": " + RequestLimits.LARGE_MEMORY;
     }
 }

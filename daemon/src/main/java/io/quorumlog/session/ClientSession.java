@@ -259,7 +259,7 @@ public final class ClientSession {
         return !isClosed && active != null && active.isBlocked() && !inputEnded;
     }
 
-    /** How many bytes, from the first unconsumed one, the session needs.  */
+    /** How many bytes, from the first unconsumed one, the session needs. */
     public int bytesNeeded() {
         return needsMore ? parser.bytesNeeded() : 1;
     }

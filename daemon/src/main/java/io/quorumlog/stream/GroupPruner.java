@@ -89,8 +89,7 @@ public final class GroupPruner implements BackgroundTask {
 
     private boolean isDue(final long nowNs) {
         return streams.tableBytes() >= streams.lastingTableBytes / 4 * 3
-                && (streams.tableBytes() > streams.prunedBytes + streams.lastingTableBytes / 64
-                        || (nowNs >= notBeforeNs && streams.version() != seenVersion));
+                && (streams.hasGrownSincePruning() || (nowNs >= notBeforeNs && streams.version() != seenVersion));
     }
 
     private boolean mayRun() {

@@ -161,7 +161,11 @@ public final class Streams {
 
     /** Whether commands that add consumers or pending messages must let the {@link GroupPruner} catch up. */
     public boolean awaitsPruning() {
-        return rows.bytes() >= lastingTableBytes / 16 * 13 && rows.bytes() > prunedBytes + lastingTableBytes / 64;
+        return rows.bytes() >= lastingTableBytes / 16 * 13 && hasGrownSincePruning();
+    }
+
+    boolean hasGrownSincePruning() {
+        return rows.bytes() > prunedBytes + lastingTableBytes / 64;
     }
 
     /**

@@ -49,6 +49,7 @@ public final class WorkBudget {
         return steps() + (long) SLICE_STEPS * readsPerIteration * readsPerIteration;
     }
 
+    /** A negative count allows more reads in this iteration. */
     public void addReads(final long count) {
         reads += count;
     }

@@ -194,7 +194,7 @@ final class GroupInfo {
             if (list.size() < most && out.mayContinue()) {
                 list.add(new Delivery(pending.id().copy(), pending.deliveredMs(), pending.deliveries()));
             }
-            has = out.expect(0) && (list.size() < most ? pending.next() : pending.nextRun());
+            has = out.isWithinLimits() && (list.size() < most ? pending.next() : pending.nextRun());
         }
         return deliveries;
     }

@@ -67,7 +67,7 @@ public final class PendingCommand implements Handler {
         head.replies.id(groups.pending().highest());
         final ConsumerList consumer = groups.consumers(1);
         head.replies.arrayHeader(consumer.size());
-        for (head.expect(consumer.size()); head.expect(0) && consumer.next(); ) {
+        for (head.expect(consumer.size()); head.isWithinLimits() && consumer.next(); ) {
             head.replies.arrayHeader(2);
             head.replies.bulk(consumer.name());
             head.replies.bulk(Long.toString(consumer.pending()));
