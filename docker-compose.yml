@@ -1,4 +1,4 @@
-# A three-node cluster. Clients on this machine connect to localhost:6500, 6501 and 6502. The web console is at
+# A three-node cluster. Connect to redis://localhost:6500, or to port 6501 or 6502. The web console is at
 # http://localhost:6580; set CONSOLE_PORT to use another port. To start without the console, run
 # `docker compose up node1 node2 node3`.
 

@@ -20,6 +20,21 @@ spec:
     - name: http
       port: 7500
 ---
+# The address for stream applications: redis://quorumlog-streams:6379
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorumlog-streams
+  labels:
+    app.kubernetes.io/name: quorumlog
+spec:
+  selector:
+    app.kubernetes.io/name: quorumlog
+  ports:
+    - name: client
+      port: 6379
+      targetPort: client
+---
 # A drain evicts one member at a time, and waits until the previous one is ready again.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -20,11 +20,26 @@ public final class AuthState {
     private Permission permission = Permission.NONE;
     private @Nullable String passwordUser;
     private @Nullable String user;
+    private String passwordHash = "";
+    /** Null unless another member has forwarded this client. */
+    private final @Nullable Credentials forwarded;
+
+    private int logins;
     private boolean isRemoved;
     private boolean isUnidentified;
 
     public AuthState(final ClientInfo client, final AccessPolicy policy) {
+        this(client, null, policy);
+    }
+
+    /** For a client of another member. */
+    public AuthState(final Credentials credentials, final AccessPolicy policy) {
+        this(credentials.client(), credentials, policy);
+    }
+
+    private AuthState(final ClientInfo client, final @Nullable Credentials forwarded, final AccessPolicy policy) {
         this.client = client;
+        this.forwarded = forwarded;
         this.policy = policy;
         apply(policy);
         isUnidentified = user == null && permission != Permission.NONE;
@@ -39,6 +54,25 @@ public final class AuthState {
         return user;
     }
 
+    /** Changes with each login and logout. */
+    public int logins() {
+        return logins;
+    }
+
+    public Credentials credentials() {
+        final Users users = policy.users();
+        final Users.User known = users == null || passwordUser == null ? null : users.withPasswords(passwordUser);
+        final List<String> hashes = known == null ? List.of() : known.passwords();
+        // A connection stays logged in when its password is replaced, so it then stands for the new one.
+        final List<String> proofs = (hashes.contains(passwordHash) ? List.of(passwordHash) : hashes)
+                .stream().map(Credentials::proof).toList();
+        final boolean isLocal = client.isLocal() && policy.anonymous() == AccessPolicy.Anonymous.LOCAL;
+        return new Credentials(
+                new ClientInfo(client.address(), isLocal, client.certificateName()),
+                known == null ? "" : known.name(),
+                proofs);
+    }
+
     public String address() {
         return client.address();
     }
@@ -50,6 +84,15 @@ public final class AuthState {
     public void apply(final AccessPolicy current) {
         policy = current;
         final Users users = current.users();
+        if (forwarded != null && users != null && user == null) {
+            final Users.User named = users.withPasswords(forwarded.passwordUser());
+            passwordUser = named != null
+                            && named.passwords().stream()
+                                    .map(Credentials::proof)
+                                    .anyMatch(forwarded.proofs()::contains)
+                    ? named.name()
+                    : null;
+        }
         Users.User known = users == null || passwordUser == null ? null : users.withPasswords(passwordUser);
         if (known == null) {
             passwordUser = null;
@@ -68,7 +111,7 @@ public final class AuthState {
     private Users.@Nullable User certificateUser() {
         final String name = client.certificateName();
         final Users users = policy.users();
-        if (name == null) {
+        if (name == null || (forwarded != null && !policy.takesCertificates())) {
             return null;
         }
         return users == null ? new Users.User(name, Permission.ADMIN, List.of(), true) : users.withCertificate(name);
@@ -103,6 +146,7 @@ public final class AuthState {
 
     /** Returns to what a new connection has. */
     public void logOut() {
+        logins++;
         passwordUser = null;
         user = null;
         apply(policy);
@@ -128,6 +172,8 @@ public final class AuthState {
         }
         isRemoved = false;
         passwordUser = known.name();
+        passwordHash = Users.hash(password);
+        logins++;
         user = known.name();
         permission = known.permission();
         return null;

@@ -28,6 +28,7 @@ public final class Admission {
             return turn;
         }
         if (!context.isFresh()) {
+            context.request().isStreamRead = command.is(CommandFlag.AS_IN_REDIS);
             return awaitFresh(context);
         }
         return context.consensus().level() < command.level()
@@ -41,9 +42,9 @@ public final class Admission {
         if (request.freshRead == 0) {
             request.freshRead = consensus.requestFreshRead();
             request.freshUpTo = request.arrived;
-            request.freshDeadlineNs = consensus.nowNs() + consensus.uncertainAfterNs();
+            request.freshStartNs = consensus.nowNs();
         }
-        if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < request.freshDeadlineNs) {
+        if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < context.freshDeadlineNs()) {
             return Outcome.AFTER_FRESH_READ;
         }
         return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();

@@ -13,5 +13,7 @@ public enum Await {
     /** A majority's confirmation that no newer leader exists. */
     CONFIRMATION,
     /** That confirmation, and the commit of all entries that the reply may rest on. */
-    READ_BARRIER
+    READ_BARRIER,
+    /** The reply to a forwarded request. */
+    LEADER
 }

@@ -28,6 +28,9 @@ public final class CommandContext {
     private @Nullable ActiveCommand active;
     private final WriterOrder writerOrder = new WriterOrder();
     private @Nullable Transaction transaction; // kept for reuse
+    private @Nullable Origin origin;
+    private @Nullable RemoteClient remote;
+    private boolean mayForward = true;
     private Runnable onWake = () -> {};
 
     private final long openedNs;
@@ -38,6 +41,7 @@ public final class CommandContext {
     private boolean mayBlock = true;
 
     private boolean hasQuit;
+    private boolean isLeaving;
     private boolean wasRedirected;
     private boolean isLibrary;
 
@@ -125,6 +129,87 @@ public final class CommandContext {
         return request;
     }
 
+    // Forwarding.
+
+    /** False for a client of another member, and for one that has used the plain log and so finds the leader itself. */
+    public boolean mayForward() {
+        return mayForward;
+    }
+
+    public boolean forwards() {
+        return mayForward && node.forwards();
+    }
+
+    /** All its requests must be answered. */
+    public void stopForwarding() {
+        mayForward = false;
+        if (origin != null) {
+            origin.close();
+            origin = null;
+        }
+    }
+
+    /** Null unless the connection forwards, and has sent a request for the leader. */
+    public @Nullable Origin origin() {
+        return origin;
+    }
+
+    public void setOrigin(final Origin newOrigin) {
+        origin = newOrigin;
+    }
+
+    /** Null unless this is the leader's session for a client of another member. */
+    public @Nullable RemoteClient remote() {
+        return remote;
+    }
+
+    public void setRemote(final RemoteClient client) {
+        remote = client;
+        mayForward = false;
+    }
+
+    /** Hands the request of an active command that can't continue to the next leader. Returns false if it was not kept. */
+    public boolean forwardActive() {
+        if (origin == null) {
+            return false;
+        }
+        pending.addForwarded();
+        origin.forward(1);
+        return true;
+    }
+
+    /** Makes the next change leave room for a reply or part of this size. */
+    public void expectReply(final int bytes) {
+        if (remote != null) {
+            proposer().expectReply(RemoteClient.SHORT_REPLY_BYTES + bytes);
+        }
+    }
+
+    /** To be called after a part's change, before its batch ends. A transaction is atomic, and has no parts. */
+    public void onPart(final RequestPart part) {
+        if (proposer().staged().isOpen()) {
+            return;
+        }
+        if (remote != null) {
+            remote.onPart(part);
+        } else if (origin != null) {
+            origin.onPart(part);
+        }
+    }
+
+    /** Whether there is memory for a long reply, here and on the client's own node. */
+    public boolean hasRoomForReply(final long bytes) {
+        return node.readMemory().fits(bytes)
+                && (remote == null || bytes <= Math.max(ReadMemory.GUARANTEED_BYTES, remote.replyRoom()));
+    }
+
+    /** When a stream command stops waiting for a leader. */
+    public long failoverDeadlineNs(final long startNs) {
+        return forwards()
+                ? node.failoverDeadlineNs(startNs)
+                : startNs + consensus().uncertainAfterNs();
+    }
+
     // Replies.
 
     /** {@link Outcome#TAKEN} if a reply may be written now, or else what it must wait for. */
@@ -195,6 +280,9 @@ public final class CommandContext {
     public void endActiveIfOver() {
         if (active != null && active.isOver()) {
             active = null;
+            if (origin != null) {
+                origin.onProgress();
+            }
         }
     }
 
@@ -217,6 +305,20 @@ public final class CommandContext {
         if (active != null) {
             active.onBlockingEnded();
         }
+        if (origin != null) {
+            origin.unblock(false);
+        }
+    }
+
+    /** Ends a wait for messages. Returns false if there is none. */
+    public boolean unblock(final boolean withError) {
+        return active != null
+                ? active.unblock(withError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null)
+                : origin != null && origin.unblock(withError);
+    }
+
+    public void allowBlocking() {
+        mayBlock = true;
     }
 
     /** When the current request was first seen. Its timeouts count from then, even if it had to wait for its turn. */
@@ -239,6 +341,9 @@ public final class CommandContext {
             request.freshRead = isFresh() ? request.freshRead : 0;
             request.retriesEndNs = Long.MIN_VALUE;
             request.restart();
+            if (origin != null) {
+                origin.onTaken();
+            }
         } else {
             request.firstSeenNs = arrivedNs();
             request.lastAttemptNs = ports.consensus().nowNs();
@@ -249,6 +354,12 @@ public final class CommandContext {
     /** Whether this node has all entries that were committed anywhere before the current request. */
     boolean isFresh() {
         return request.freshRead > 0 && ports.consensus().freshRead() >= request.freshRead;
+    }
+
+    long freshDeadlineNs() {
+        return request.isStreamRead
+                ? failoverDeadlineNs(request.freshStartNs)
+                : request.freshStartNs + consensus().uncertainAfterNs();
     }
 
     /** Until when the current request may wait for an election. */
@@ -285,7 +396,7 @@ public final class CommandContext {
     }
 
     public boolean isBlocked() {
-        return active != null && active.isBlocked();
+        return (active != null && active.isBlocked()) || (origin != null && origin.isBlocked());
     }
 
     /** Whether this connection has run a command. Pipelined commands are not recorded. */
@@ -343,6 +454,7 @@ public final class CommandContext {
     public void close() {
         node.connections().remove(connectionId);
         pending.release();
+        stopForwarding();
         if (active != null) {
             active.onClose();
         }
@@ -367,6 +479,15 @@ public final class CommandContext {
     /** Takes no more requests, and closes the connection when all are answered. */
     public void quit() {
         hasQuit = true;
+    }
+
+    /** Closes the connection as soon as all requests that have arrived are answered. */
+    public void leave() {
+        isLeaving = true;
+    }
+
+    public boolean isLeaving() {
+        return isLeaving;
     }
 
     public boolean hasQuit() {

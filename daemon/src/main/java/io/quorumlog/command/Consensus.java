@@ -115,4 +115,6 @@ public interface Consensus {
      * brought a leader.
      */
     long uncertainAfterNs();
+
+    long electionTimeoutNs();
 }

@@ -1,5 +1,6 @@
 package io.quorumlog.command;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.status.Traffic;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What the commands of all connections share. One thread. */
 public final class NodeContext {
+    /** Election timeouts for which a node that forwards lets a stream command wait for a leader. */
+    public static final int FAILOVER_TIMEOUTS = 10;
+
     private final Ports ports;
     private final long transferTimeoutNs;
     private final LostTerms lostTerms = new LostTerms();
@@ -27,6 +31,9 @@ public final class NodeContext {
     private final RequestLimits limits;
     private final Map<Long, CommandContext> connections = new LinkedHashMap<>();
     private @Nullable String lastLeaderAddress;
+    private ForwardMode forwardMode = ForwardMode.OFF;
+    private long iterationNs;
+    private long stallEndNs = Long.MIN_VALUE;
     /** No slow transaction starts before this, so that other clients get their turn between two. */
     public long nextSlowTransactionNs = Long.MIN_VALUE;
 
@@ -35,12 +42,43 @@ public final class NodeContext {
         readMemory = new ReadMemory(limits.readBytes());
         writersMemory = new TransactionMemory(limits.queuedBytes());
         this.ports = ports;
+        iterationNs = ports.consensus().nowNs();
         this.transferTimeoutNs = transferTimeoutNs;
         blockedReaders = new BlockedReaders(ports);
     }
 
     public Ports ports() {
         return ports;
+    }
+
+    public void setForwardMode(final ForwardMode mode) {
+        forwardMode = mode;
+    }
+
+    public ForwardMode forwardMode() {
+        return forwardMode;
+    }
+
+    /** Whether this node forwards stream commands, and repeats them after a failover. */
+    public boolean forwards() {
+        return forwardMode != ForwardMode.OFF && ports.consensus().level() >= Level.VERSION_0_4;
+    }
+
+    /** What ROLE, HELLO and INFO say. */
+    public boolean isMaster() {
+        return ports.consensus().isLeader() || (forwardMode == ForwardMode.AS_MASTER && forwards());
+    }
+
+    public void onIteration() {
+        final long nowNs = ports.consensus().nowNs();
+        stallEndNs = nowNs - iterationNs > ports.consensus().uncertainAfterNs() ? nowNs : stallEndNs;
+        iterationNs = nowNs;
+    }
+
+    /** When a wait for a leader ends. A pause of this process starts it again, because it says nothing about the others. */
+    public long failoverDeadlineNs(final long startNs) {
+        return Math.max(startNs, stallEndNs)
+                + FAILOVER_TIMEOUTS * ports.consensus().electionTimeoutNs();
     }
 
     /** The error that sends a client to the leader. Nothing was appended, so the request may be repeated. */

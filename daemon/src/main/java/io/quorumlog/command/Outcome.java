@@ -49,7 +49,7 @@ public enum Outcome {
             case AFTER_ELECTION -> context.leaderDeadlineNs();
             case YIELD -> context.request().lastAttemptNs + 1;
             case POLL -> context.request().lastAttemptNs + POLL_NS;
-            case AFTER_FRESH_READ -> context.request().freshDeadlineNs;
+            case AFTER_FRESH_READ -> context.freshDeadlineNs();
             default -> Long.MAX_VALUE;
         };
     }

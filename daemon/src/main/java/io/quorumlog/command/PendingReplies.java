@@ -63,6 +63,10 @@ public final class PendingReplies {
         return head == tail && longReplies == null;
     }
 
+    public int size() {
+        return (int) (tail - head);
+    }
+
     public boolean isFull() {
         if (longReplies != null && longReplies.isFull()) {
             return true;
@@ -74,10 +78,7 @@ public final class PendingReplies {
 
     /** Releases the ring and drops its requests. */
     public void release() {
-        if (longReplies != null) {
-            longReplies.close();
-            longReplies = null;
-        }
+        closeLongReplies();
         slots.release(completions.length);
         completions = NO_COMPLETIONS;
         values = NO_VALUES;
@@ -104,7 +105,7 @@ public final class PendingReplies {
             final long first,
             final long second) {
         final long number = switch (await) {
-            case NOTHING, EARLIER_ENTRY -> earlierIndex;
+            case NOTHING, LEADER, EARLIER_ENTRY -> earlierIndex;
             case OWN_ENTRY, LAST_OF_SEVERAL_ENTRIES -> log.lastIndex();
             case CONFIRMATION, READ_BARRIER -> consensus.requestRead();
         };
@@ -117,13 +118,53 @@ public final class PendingReplies {
         }
         final int slot = slot(tail++);
         completions[slot] = completion;
-        @SuppressWarnings("EnumOrdinal") // It never leaves this queue.
-        final long awaitBits = (long) await.ordinal() << AWAIT_SHIFT;
-        values[slot * width + NUMBER] = number | awaitBits;
+        values[slot * width + NUMBER] = number | bits(await);
         values[slot * width + TERM] = consensus.term();
         if (width == DETAILED_WIDTH) {
             values[slot * width + FIRST_DETAIL] = first;
             values[slot * width + SECOND_DETAIL] = last;
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // It never leaves this queue.
+    private static long bits(final Await await) {
+        return (long) await.ordinal() << AWAIT_SHIFT;
+    }
+
+    private Await awaitAt(final long position) {
+        return AWAITS[(int) (values[slot(position) * width + NUMBER] >>> AWAIT_SHIFT)];
+    }
+
+    /** Queues a request that goes to the leader. The ring must not be full. */
+    public void addForwarded() {
+        add(Value.OK, Await.LEADER, 0, 0, 0);
+    }
+
+    /** Writes the replies before the oldest forwarded request, and removes that. The caller writes its reply. */
+    public void removeForwarded(final CommandContext context) {
+        for (; awaitAt(head) == Await.NOTHING; head++) {
+            completions[slot(head)].succeed(this, context);
+        }
+        head++;
+    }
+
+    /** Drops the results of all requests, and hands them to the origin. */
+    public void forwardAll(final Origin origin) {
+        closeLongReplies();
+        int count = 0;
+        for (long position = head; position < tail; position++) {
+            if (awaitAt(position) != Await.NOTHING) {
+                values[slot(position) * width + NUMBER] = bits(Await.LEADER);
+                count++;
+            }
+        }
+        origin.forward(count);
+    }
+
+    private void closeLongReplies() {
+        if (longReplies != null) {
+            longReplies.close();
+            longReplies = null;
         }
     }
 
@@ -132,8 +173,13 @@ public final class PendingReplies {
         deadlineNs = Long.MAX_VALUE;
         while (writeLongReply() && head < tail && !context.output().isOverfull()) {
             final Completion completion = completions[slot(head)];
-            final Fate fate = fate(context);
+            final Origin origin = originOfOldest(context);
+            final Fate fate = fate(origin != null, context);
             if (fate == Fate.OPEN) {
+                return;
+            }
+            if (origin != null && fate == Fate.REPLACED) {
+                forwardAll(origin); // None after it has had an effect either.
                 return;
             }
             if (fate == Fate.COMMITTED) {
@@ -143,6 +189,9 @@ public final class PendingReplies {
                         .error(fate == Fate.REPLACED ? context.node().notLeader() : completion.uncertain(this, fate));
             }
             head++;
+            if (origin != null) {
+                origin.onAnswered(fate == Fate.COMMITTED);
+            }
         }
         if (isEmpty() && completions.length > GUARANTEED_CAPACITY && slots.isScarce()) {
             release();
@@ -190,17 +239,29 @@ public final class PendingReplies {
         return width == PLAIN_WIDTH ? 0 : values[slot(head) * width + SECOND_DETAIL];
     }
 
-    private Fate fate(final CommandContext context) {
-        return switch (AWAITS[(int) (values[slot(head) * width + NUMBER] >>> AWAIT_SHIFT)]) {
+    /** Null unless the oldest request is kept. */
+    private @Nullable Origin originOfOldest(final CommandContext context) {
+        final Origin origin = context.origin();
+        return origin != null && origin.hasRequests() && awaitAt(head) != Await.NOTHING ? origin : null;
+    }
+
+    private Fate fate(final boolean isKept, final CommandContext context) {
+        return switch (awaitAt(head)) {
             case NOTHING -> Fate.COMMITTED;
-            case OWN_ENTRY -> fateOfEntry(context);
+            case LEADER -> Fate.OPEN;
+            case OWN_ENTRY -> fateOfEntry(number(), isKept, context);
             case LAST_OF_SEVERAL_ENTRIES -> {
-                final Fate last = fateOfEntry(context);
+                final Fate last = fateOfEntry(number(), isKept, context);
                 yield last == Fate.REPLACED ? Fate.UNCERTAIN : last;
             }
             case EARLIER_ENTRY -> fateOfRead(0, number());
             case CONFIRMATION -> fateOfRead(number(), 0);
-            case READ_BARRIER -> fateOfRead(number(), secondDetail());
+            // If the next entry is committed, this node still led after the request. It must not run again after its
+            // successors.
+            case READ_BARRIER ->
+                isKept && !isInLeadersTerm()
+                        ? fateOfEntry(secondDetail() + 1, true, context)
+                        : fateOfRead(number(), secondDetail());
         };
     }
 
@@ -228,10 +289,10 @@ public final class PendingReplies {
      * and fails. The member that still holds 5@2 can be elected for term 4 by those that never saw 5@3, and commit 5@2. Had
      * this node answered "not in the log", the client would have appended twice.
      */
-    private Fate fateOfEntry(final CommandContext context) {
-        if (log.commitIndex() >= number()) {
+    private Fate fateOfEntry(final long index, final boolean isKept, final CommandContext context) {
+        if (log.commitIndex() >= index) {
             // A leader never replaces its own entries, and nearly all are answered while it leads.
-            return isInLeadersTerm() ? Fate.COMMITTED : fateOfCommitted(number(), term());
+            return isInLeadersTerm() ? Fate.COMMITTED : fateOfCommitted(index, term());
         }
         // Terms never decrease along a log, and every later leader has the newer committed entry.
         if (log.commitIndex() > 0 && log.termAt(log.commitIndex()) > term()) {
@@ -241,7 +302,8 @@ public final class PendingReplies {
             return Fate.OPEN;
         }
         final long nowNs = consensus.nowNs();
-        final long uncertainAtNs = context.node().lostTerms().sinceNs(term(), nowNs) + consensus.uncertainAfterNs();
+        final long lostNs = context.node().lostTerms().sinceNs(term(), nowNs);
+        final long uncertainAtNs = isKept ? context.failoverDeadlineNs(lostNs) : lostNs + consensus.uncertainAfterNs();
         if (nowNs < uncertainAtNs) {
             deadlineNs = uncertainAtNs;
             return Fate.OPEN;

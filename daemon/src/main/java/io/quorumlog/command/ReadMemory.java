@@ -7,7 +7,7 @@ package io.quorumlog.command;
 public final class ReadMemory {
 
     /** Enough for a read of one stream with a billion messages. */
-    private static final int GUARANTEED_BYTES = 2048;
+    public static final int GUARANTEED_BYTES = 2048;
 
     private final int sharedBytes;
     private long takenBytes;

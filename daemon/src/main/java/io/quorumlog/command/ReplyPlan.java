@@ -1,5 +1,7 @@
 package io.quorumlog.command;
 
+import io.quorumlog.codec.record.Segment;
+import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,6 +28,9 @@ public final class ReplyPlan implements ReplyOutput {
     public interface Part {
         /** Writes at least a piece. The output has room. Returns whether the part is complete. */
         boolean write(CommandContext context);
+
+        /** Writes one segment for another member, which is no longer than the part's estimated heap. */
+        void encode(SegmentWriter out);
     }
 
     private static final class Text implements Part {
@@ -44,6 +49,11 @@ public final class ReplyPlan implements ReplyOutput {
             output.commit(piece);
             written += piece;
             return written == bytes.length;
+        }
+
+        @Override
+        public void encode(final SegmentWriter out) {
+            out.begin(Segment.TEXT).bytes(bytes);
         }
     }
 
@@ -143,6 +153,28 @@ public final class ReplyPlan implements ReplyOutput {
     /** None of its messages is below this log index. */
     public long neededFrom() {
         return neededFrom;
+    }
+
+    /** For a plan that another member has made. */
+    public ReplyPlan neededFrom(final long index) {
+        neededFrom = index;
+        return this;
+    }
+
+    /** All its text and other parts, in order. */
+    public List<Part> pieces() {
+        endText();
+        return parts;
+    }
+
+    /** Writes a reply without messages at once, whatever is queued already. */
+    public void writeText(final Replies target) {
+        for (final Part part : pieces()) {
+            final byte[] bytes = ((Text) part).bytes;
+            for (int done = 0; done < bytes.length; done += MAX_CLAIM_BYTES) {
+                target.bytes(new UnsafeBuffer(bytes), done, Math.min(MAX_CLAIM_BYTES, bytes.length - done));
+            }
+        }
     }
 
     /** Frees the spare room, and returns the encoded bytes of a short reply without messages. */

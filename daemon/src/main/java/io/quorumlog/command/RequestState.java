@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.index.Prefetcher;
+import java.util.List;
 
 /**
  * What the pipeline keeps between the attempts of a connection's current request. A command whose changes exceed a batch
@@ -20,7 +21,9 @@ public final class RequestState {
     long arrived;
     long freshUpTo;
 
-    long freshDeadlineNs;
+    long freshStartNs;
+    /** Whether that is a read of streams. */
+    boolean isStreamRead;
 
     /** Set by {@link CommandContext#mayRetry}. */
     long retriesEndNs = Long.MIN_VALUE;
@@ -31,6 +34,32 @@ public final class RequestState {
     private int position;
     private long total;
     private int changedParts;
+    private List<RequestPart> resumed = List.of();
+
+    /** Lets the next request continue after the parts that an earlier leader has committed. */
+    public void resume(final List<RequestPart> parts, final long currentTerm) {
+        final RequestPart last = parts.get(parts.size() - 1);
+        resumed = parts;
+        term = currentTerm;
+        position = last.position();
+        total = last.count();
+        changedParts = parts.size();
+    }
+
+    public List<RequestPart> resumed() {
+        return resumed;
+    }
+
+    /** The sum of the earlier parts' counts. */
+    public long total() {
+        return total;
+    }
+
+    /** The next request has been waiting on another member since this time. */
+    public void arrivedAt(final long ns) {
+        isRetry = true;
+        firstSeenNs = ns;
+    }
 
     /** A pipeline's reads share the fresh read that was requested after they had all arrived. */
     public void onOffered(final long requestEnd, final long inputEnd) {
@@ -82,6 +111,7 @@ public final class RequestState {
         position = 0;
         total = 0;
         changedParts = 0;
+        resumed = List.of();
         prefetcher.reset();
     }
 }

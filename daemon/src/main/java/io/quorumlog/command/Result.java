@@ -16,6 +16,7 @@ public final class Result {
     private long first;
     private long second;
     private int changes;
+    private boolean isRepeatable;
     private @Nullable Await await;
     private long earlierIndex;
     private @Nullable String audit;
@@ -41,6 +42,7 @@ public final class Result {
         first = 0;
         second = 0;
         changes = 0;
+        isRepeatable = false;
         await = null;
         earlierIndex = 0;
         audit = null;
@@ -108,6 +110,12 @@ public final class Result {
         return this;
     }
 
+    /** Says whether each change was recorded as a {@link RequestPart}, from which the value can be made again. */
+    public Result repeatable(final boolean yes) {
+        isRepeatable = yes;
+        return this;
+    }
+
     /** The value depends on nothing that is uncommitted. */
     public Result atOnce() {
         return after(Await.NOTHING, 0);
@@ -153,6 +161,10 @@ public final class Result {
 
     public int changes() {
         return changes;
+    }
+
+    public boolean isRepeatable() {
+        return isRepeatable;
     }
 
     public @Nullable Await await() {

@@ -1,10 +1,11 @@
 package io.quorumlog.command;
 
-import io.quorumlog.codec.server.ReplyWriter;
+import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class Transaction {
     private int payloadBytes;
     private int commands;
     private int commandBytes;
+    private boolean hasLongReply;
 
     private long condition;
 
@@ -82,6 +84,7 @@ public final class Transaction {
         payloadBytes = 0;
         commands = 0;
         commandBytes = 0;
+        hasLongReply = false;
 
         condition = UNCONDITIONAL;
         writer = 0;
@@ -137,24 +140,18 @@ public final class Transaction {
 
     /** Like {@link #add}, for any other command. */
     public boolean addCommand(final Request request, final long nowNs) {
-        int length = ReplyWriter.headerLength(request.argumentCount());
-        for (int i = 0; i < request.argumentCount(); i++) {
-            length += ReplyWriter.bulkLength(request.argumentLength(i));
-        }
+        final int length = request.encodedLength();
         if (isAborted(violation(0, 0, length))) {
             return true;
         }
-        int at = usedBytes();
+        final int at = usedBytes();
         if (!ensure(at + HEADER_LENGTH + length, nowNs)) {
             return false;
         }
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
-        at += HEADER_LENGTH;
-        at += ReplyWriter.arrayHeader(buffer, at, request.argumentCount());
-        for (int i = 0; i < request.argumentCount(); i++) {
-            at += ReplyWriter.bulk(buffer, at, request.buffer(), request.argumentOffset(i), request.argumentLength(i));
-        }
+        request.encode(buffer, at + HEADER_LENGTH);
+        hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
         commands++;
         commandBytes += length;
         return true;
@@ -223,6 +220,22 @@ public final class Transaction {
                     buffer.getLong(at) == COMMAND ? new UnsafeBuffer(bytes, at + HEADER_LENGTH, lengthAt(at)) : null);
         }
         return requests;
+    }
+
+    /** Writes the {@link #commandBytes} of a transaction without appends, in RESP. */
+    public void copyCommands(final MutableDirectBuffer target, final int offset) {
+        for (int at = 0, to = offset; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
+            target.putBytes(to, buffer, at + HEADER_LENGTH, lengthAt(at));
+            to += lengthAt(at);
+        }
+    }
+
+    public int commandBytes() {
+        return commandBytes;
+    }
+
+    public boolean hasLongReply() {
+        return hasLongReply;
     }
 
     private int lengthAt(final int at) {

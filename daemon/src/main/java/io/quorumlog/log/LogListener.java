@@ -11,4 +11,20 @@ public interface LogListener {
 
     /** The entries from this index on are about to be replaced. The index is 0 if a snapshot replaces the whole log. */
     default void onTruncated(final long index) {}
+
+    static LogListener both(final LogListener first, final LogListener second) {
+        return new LogListener() {
+            @Override
+            public void onReplicated(final LogRecord entry) {
+                first.onReplicated(entry);
+                second.onReplicated(entry);
+            }
+
+            @Override
+            public void onTruncated(final long index) {
+                first.onTruncated(index);
+                second.onTruncated(index);
+            }
+        };
+    }
 }

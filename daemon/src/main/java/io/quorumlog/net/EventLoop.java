@@ -140,10 +140,9 @@ public final class EventLoop implements AutoCloseable {
         if (clientConnections() >= descriptors.clients()) {
             return "out of file descriptors, except those reserved for peers and files; raise ulimit -n";
         }
-        final ClientHeap heap = clients.heap();
-        final boolean hasRoom =
-                clientHandshaker == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientHandshaker.pendingCount());
-        return hasRoom ? null : "not enough heap for more connections; increase -Xmx";
+        return hasHeapForSessions(replica.sessions().remoteCount())
+                ? null
+                : "not enough heap for more connections; increase -Xmx";
     }
 
     private static Thread helperThread(final Runnable work) {
@@ -160,6 +159,12 @@ public final class EventLoop implements AutoCloseable {
     /** Returns the number of peer connections for which there is memory. */
     public int maxPeers() {
         return links.maxPeers();
+    }
+
+    /** Whether this many sessions for other members' clients fit beside the connections. */
+    public boolean hasHeapForSessions(final int count) {
+        final ClientHeap heap = clients.heap().withRemoteSessions(count);
+        return clientHandshaker == null ? heap.hasRoomWithoutTls() : heap.hasRoom(clientHandshaker.pendingCount());
     }
 
     /** Returns the budgets of the socket buffers at startup. */
@@ -410,6 +415,16 @@ public final class EventLoop implements AutoCloseable {
     /** Returns the number of connected clients. Loop thread only. */
     public int clientConnections() {
         return clients.count() + (clientHandshaker == null ? 0 : clientHandshaker.pendingCount());
+    }
+
+    /** Refuses new clients from now on. */
+    public void stopAcceptingClients() {
+        clientAcceptor.close();
+    }
+
+    /** Whether every client has been sent all its replies, and the end of the stream. */
+    public boolean areClientsDrained() {
+        return clients.areAllLingering();
     }
 
     /** Refuses new connections from now on, on both ports. */

@@ -75,6 +75,7 @@ final class NodeAssembly {
                         opened.disk(),
                         tableMemory,
                         config.initialCompaction(),
+                        config.forwardMode(),
                         onDiskFull,
                         onRemoved,
                         new PeersFile(config.dataDir()),

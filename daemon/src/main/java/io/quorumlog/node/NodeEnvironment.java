@@ -1,6 +1,7 @@
 package io.quorumlog.node;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.node.monitor.MetricsWriter;
@@ -33,6 +34,7 @@ record NodeEnvironment(
         DiskSpace diskSpace,
         TableMemory tableMemory,
         Compaction initialCompaction,
+        ForwardMode forwardMode,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,
@@ -67,6 +69,11 @@ record NodeEnvironment(
     @Override
     public int maxPeers() {
         return events.maxPeers();
+    }
+
+    @Override
+    public boolean hasHeapForSessions(final int count) {
+        return events.hasHeapForSessions(count);
     }
 
     @Override

@@ -23,4 +23,9 @@ public interface PeerTransport {
 
     /** Writes what is queued for the member that was claimed last now, instead of at the end of the iteration. */
     default void writeClaimed() {}
+
+    /** Bytes that wait to be written to a member. */
+    default long queuedBytes(int member) {
+        return 0;
+    }
 }

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.codec.peer.BatchPart;
+import io.quorumlog.codec.peer.ForwardMessage;
 import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
@@ -13,6 +14,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.Admin;
 import io.quorumlog.command.Ports;
 import io.quorumlog.command.RequestLimits;
+import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.membership.PeerDirectory;
@@ -23,6 +25,7 @@ import io.quorumlog.raft.ProbeResult;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RaftConfig;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.session.DrainStage;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.LevelMessages;
@@ -90,6 +93,7 @@ public final class Replica implements ReplicaPort {
     private final ClusterIdCheck clusterIdCheck;
 
     private final FreshReads freshReads;
+    private final Forwarding forwarding;
     private final ReplicaStatus status;
     private final PeerDirectory directory;
     private final MembershipTracker membershipTracker;
@@ -180,7 +184,7 @@ public final class Replica implements ReplicaPort {
         status = new ReplicaStatus(
                 config, log, raft, directory, surroundings, levels, retention, trimmedFiles, membershipChanges, nowNs);
         table = new ReplicatedTable(log, surroundings.tableLimits(), surroundings::beforeTableGrowth);
-        log.listen(table);
+
         log.duringLargeBatch(this::sendProgress);
         table.rows().duringScans(this::sendProgress);
         assembler = new BatchAssembler(table.memory(), limits);
@@ -224,6 +228,10 @@ public final class Replica implements ReplicaPort {
                         table.limits().allowsLargeRequests() ? RequestLimits.LARGE : RequestLimits.SMALL));
         sessions.setPolicy(surroundings.accessPolicy());
         status.sessions(sessions);
+        forwarding = new Forwarding(config, raft, sessions, transport, surroundings, nowNs);
+        log.listen(LogListener.both(table, forwarding.origin));
+        proposer.onReplies((replies, index) ->
+                forwarding.origin.onReplies(index, replies.buffer(), Long.BYTES, replies.length() - Long.BYTES));
         final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
         measures = new ReplicaMetrics(config, raft, lags);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
@@ -275,6 +283,7 @@ public final class Replica implements ReplicaPort {
 
         raft.time(now, wallClockMs);
         consensus.time(now);
+        sessions.node().onIteration();
         capacity.update(raft, streams, retention.limits().freeBytes(), now);
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
         sessions.setPolicy(surroundings.accessPolicy());
@@ -294,6 +303,10 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         if (message instanceof BatchPart part) {
             onBatchPart(from, part);
+            return;
+        }
+        if (message instanceof ForwardMessage forward) {
+            forwarding.onMessage(from, forward);
             return;
         }
         if (message instanceof ReadIndexMessage read) {
@@ -397,6 +410,7 @@ public final class Replica implements ReplicaPort {
     public void onPeerConnection(final int member, final boolean up) {
         proposer.endBatch();
         freshReads.onConnection(member);
+        forwarding.onConnection(member);
         entrySender.onConnection(member);
         trace.onConnection(member, up);
         events.onConnection(member, up);
@@ -416,6 +430,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void fireTimers() {
+        forwarding.onIteration();
         sessions.wakeBlockedReaders();
         proposer.endBatch();
         raft.fireTimers();
@@ -443,6 +458,7 @@ public final class Replica implements ReplicaPort {
     public void sendPending() {
         proposer.endBatch();
         followMembership();
+        forwarding.origin.sendPending();
         freshReads.sendReplies();
         freshReads.sendRequest(nowNs);
         raft.sendPending();
@@ -470,6 +486,8 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public void answerClients() {
+        forwarding.leader.sendReplies();
+        forwarding.origin.answerClients();
         sessions.onProgress();
     }
 
@@ -481,7 +499,7 @@ public final class Replica implements ReplicaPort {
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
-        return table.isLoading() ? nowNs : deadlineNs;
+        return table.isLoading() ? nowNs : Math.min(deadlineNs, forwarding.deadlineNs(nowNs));
     }
 
     // What the driver asks.
@@ -503,7 +521,7 @@ public final class Replica implements ReplicaPort {
 
     @Override
     public boolean isQuiescent() {
-        return raft.isQuiescent();
+        return raft.isQuiescent() && !forwarding.leader.hasChannelOfOtherThan(config.memberId());
     }
 
     @Override
@@ -620,6 +638,11 @@ public final class Replica implements ReplicaPort {
         if (successor != Raft.NONE && raft.transferLeadership(successor) == null) {
             shutdownDeadlineNs = nowNs + HANDOVER_TIMEOUTS * config.electionTimeoutNs();
         }
+    }
+
+    public void drain(final DrainStage stage) {
+        sessions.drain(stage);
+        proposer.endBatch();
     }
 
     /** Whether another member leads, or this one could not hand over. */

@@ -203,6 +203,11 @@ final class ReplicaConsensus implements Consensus {
     }
 
     @Override
+    public long electionTimeoutNs() {
+        return config.electionTimeoutNs();
+    }
+
+    @Override
     public @Nullable String clientAddress(final int member) {
         final MembersEntry.Member known = directory.member(member);
         return known == null ? null : known.clientAddress();

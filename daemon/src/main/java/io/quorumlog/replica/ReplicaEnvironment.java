@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
@@ -83,6 +84,15 @@ public interface ReplicaEnvironment {
     /** The mode of a cluster that this member bootstraps. */
     default Compaction initialCompaction() {
         return Compaction.OFF;
+    }
+
+    default ForwardMode forwardMode() {
+        return ForwardMode.OFF;
+    }
+
+    /** Whether this many sessions for other members' clients fit beside this node's own connections. */
+    default boolean hasHeapForSessions(final int count) {
+        return true;
     }
 
     default TableLimits tableLimits() {

@@ -56,7 +56,7 @@ public final class ClientSession {
     private boolean isHttp;
     private boolean isSubscriber;
     private boolean isLibrary;
-    private boolean isLeaving; // finished as soon as all requests that have arrived are answered
+    private DrainStage drain = DrainStage.SERVING;
     private boolean leavesWhenRedirected;
     private String lateError; // the reply to a consumed request, due when all earlier ones are answered
 
@@ -162,6 +162,7 @@ public final class ClientSession {
                 && !isEchoing
                 && (active == null || active.isInterruptible())
                 && !context.hasQuit()
+                && !isStopped()
                 && lateError == null
                 && outcome.allowsNext(context);
     }
@@ -194,7 +195,9 @@ public final class ClientSession {
         if (!isTaken(sessions.dispatcher().dispatch(command, request, context))) {
             return false;
         }
-        isLeaving |= context.takeRedirected() && leavesWhenRedirected;
+        if (context.takeRedirected() && leavesWhenRedirected) {
+            context.leave();
+        }
         if (command != null && !command.is(CommandFlag.PIPELINED)) {
             onPermission();
             register(command);
@@ -255,8 +258,10 @@ public final class ClientSession {
 
     /** Whether only the end of the input matters, because it ends a blocked command. */
     public boolean onlyAwaitsEnd() {
-        final ActiveCommand active = context.active();
-        return !isClosed && active != null && active.isBlocked() && !inputEnded;
+        return !isClosed
+                && context.isBlocked()
+                && !inputEnded
+                && (context.active() != null && !isForwarding() || !takesRequests());
     }
 
     /** How many bytes, from the first unconsumed one, the session needs. */
@@ -314,6 +319,9 @@ public final class ClientSession {
             active.resume();
             afterActive(active);
         }
+        if (isForwarding()) {
+            context.origin().onProgress();
+        }
         answerLateError();
         publishChanges();
         sessions.onChange(this);
@@ -352,7 +360,18 @@ public final class ClientSession {
 
     /** Whether it waits only for something that will wake it. */
     boolean isParked() {
-        return hasParkedCommand() && pending.isEmpty() && pinnedIndex() == Long.MAX_VALUE;
+        return (hasParkedCommand() && pending.isEmpty() || awaitsLeader()) && pinnedIndex() == Long.MAX_VALUE;
+    }
+
+    private boolean isForwarding() {
+        return context.origin() != null && context.origin().isForwarding();
+    }
+
+    private boolean awaitsLeader() {
+        return isForwarding()
+                && isBetweenCommands()
+                && pending.longReplies() == null
+                && (outcome == Outcome.TAKEN || outcome == Outcome.AFTER_EARLIER_REPLIES);
     }
 
     boolean hasParkedCommand() {
@@ -370,11 +389,14 @@ public final class ClientSession {
 
     /** See {@link ActiveCommand#pinnedIndex}. */
     long pinnedIndex() {
-        return Math.min(
+        final long ofReplies = Math.min(
                 pending.longReplies() == null
                         ? Long.MAX_VALUE
                         : pending.longReplies().pinnedIndex(),
                 context.active() == null ? Long.MAX_VALUE : context.active().pinnedIndex());
+        return context.origin() == null
+                ? ofReplies
+                : Math.min(ofReplies, context.origin().pinnedIndex());
     }
 
     boolean hasNewEntries() {
@@ -395,20 +417,53 @@ public final class ClientSession {
         return context.active() == null
                 && pending.isEmpty()
                 && lateError == null
-                && (context.hasQuit() || (inputEnded || isLeaving) && inputExhausted);
+                && (context.hasQuit() || (inputEnded || context.isLeaving()) && inputExhausted || isDrained());
+    }
+
+    private boolean isDrained() {
+        return isStopped()
+                || drain == DrainStage.WHEN_IDLE && inputExhausted && !needsMore && !context.isInTransaction();
+    }
+
+    /** A request that runs in parts must still finish. */
+    private boolean isStopped() {
+        return drain == DrainStage.GIVEN_UP
+                || drain == DrainStage.NO_REQUESTS && context.request().changedParts() == 0;
+    }
+
+    void drain(final DrainStage stage) {
+        drain = stage;
+        final ActiveCommand active = context.active();
+        // Readers of the plain log expect a disconnect, and continue on another node.
+        if (active != null && active.outlivesLeadership() && !(context.isLibrary() && active.isParked())) {
+            if (active.isBlocked() || active.isInterruptible()) {
+                close();
+            }
+        } else {
+            context.endBlocking();
+        }
+        if (stage == DrainStage.GIVEN_UP && !isClosed && context.origin() != null) {
+            context.origin().abandon();
+        }
+        onNodeProgress();
+    }
+
+    public CommandContext context() {
+        return context;
     }
 
     /**
      * This node has stopped leading, and the client is a library, which looks for the leader only after a disconnect. One that
-     * reads or discovers the leader may stay until it is redirected.
+     * reads, forwards or discovers the leader may stay until it is redirected.
      */
     void onLeadershipLost() {
         if (context.active() != null && context.active().outlivesLeadership()
-                || CommandDispatcher.isForDiscovery(context)) {
+                || CommandDispatcher.isForDiscovery(context)
+                || context.forwards()) {
             leavesWhenRedirected = true;
             return;
         }
-        isLeaving = true;
+        context.leave();
         if (isReady()) {
             output.onSessionReady();
         }
@@ -427,10 +482,13 @@ public final class ClientSession {
     void onPolicy(final AccessPolicy policy) {
         context.auth().apply(policy);
         onPermission();
+        if (isForwarding() && !context.auth().permission().implies(Permission.APPEND)) {
+            context.origin().unblock(false);
+        }
         if (!context.auth().isRemoved()) {
             return;
         }
-        isLeaving = true;
+        context.leave();
         if (context.active() != null && context.active().isInterruptible()) {
             interruptActive();
         }

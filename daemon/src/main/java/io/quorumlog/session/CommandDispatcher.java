@@ -10,19 +10,27 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.NodeContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.Subcommands;
 import io.quorumlog.command.compat.ConnectionCommands;
 import io.quorumlog.command.compat.Subscriptions;
+import io.quorumlog.command.forward.Forwarder;
+import io.quorumlog.command.reply.RepeatedRead;
 import io.quorumlog.command.reply.ReplyStage;
 import io.quorumlog.command.transaction.TransactionCommands;
 
-/** Takes every request through the same stages: parse, admit, prefetch, apply, and then {@link ReplyStage}. One per node. */
+/** Takes every request through the same stages: parse, forward, admit, prefetch, apply, and then {@link ReplyStage}. One per node. */
 final class CommandDispatcher {
     private final Handlers handlers;
+    private Forwarder forwarder;
 
     CommandDispatcher(final NodeContext node) {
         handlers = new Handlers(node);
+    }
+
+    void forwardWith(final Forwarder newForwarder) {
+        forwarder = newForwarder;
     }
 
     /** @param command null if the request names none */
@@ -105,6 +113,12 @@ final class CommandDispatcher {
             return context.fail(error);
         }
         final Route route = handler.route(request);
+        if (context.mayForward() && forwarder != null && (route == Route.LEADER || command == Command.EXEC)) {
+            final Outcome forwarded = forwarder.admit(command, request, handler, context);
+            if (forwarded != null) {
+                return forwarded;
+            }
+        }
         final Outcome refusal = Admission.check(command, route, context);
         if (refusal != null) {
             if (refusal == Outcome.TAKEN) {
@@ -115,7 +129,9 @@ final class CommandDispatcher {
         if (!handler.prefetch(request, context)) {
             return Outcome.YIELD;
         }
-        return ReplyStage.send(
-                command, route, handler.apply(request, context, context.node().newResult()), context);
+        final Result result = handler.apply(request, context, context.node().newResult());
+        return route == Route.FRESH_READ && RepeatedRead.isNeeded(command, result, context)
+                ? RepeatedRead.send(request, handler, result, context)
+                : ReplyStage.send(command, route, result, context);
     }
 }

@@ -117,7 +117,7 @@ final class Handlers {
             case EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT -> expire;
             case TTL, PTTL -> ExpiryCommands::ttl;
             case PERSIST -> ExpiryCommands::persist;
-            case WATCH -> new KeyCommands.Watch();
+            case WATCH -> new KeyCommands.Watch(connection);
             case UNWATCH -> KeyCommands::unwatch;
             case WAIT, WAITAOF -> new WaitCommand(connection.consensus().flushedIndex() >= 0);
             case TRIM, LEVEL, COMPACTION -> new ControlCommands();

@@ -3,11 +3,14 @@ package io.quorumlog.session;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.auth.ClientInfo;
+import io.quorumlog.auth.Credentials;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.command.NodeContext;
 import io.quorumlog.command.Ports;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.ReplySlots;
+import io.quorumlog.command.forward.Forwarder;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.ErrorCounts;
 import java.util.Arrays;
@@ -73,6 +76,36 @@ public final class Sessions {
             session.deny();
         }
         return session;
+    }
+
+    /** Opens a session for a client of another member. */
+    public ClientSession openRemote(final ReplyOutput output, final Credentials credentials) {
+        final CommandContext context =
+                new CommandContext(node, 0, new AuthState(credentials, policy), output, settings.maxPendingReplies());
+        final ClientSession session = new ClientSession(this, context, settings.maxEntryBytes());
+        open.add(session);
+        return session;
+    }
+
+    /** The open sessions of other members' clients. */
+    public int remoteCount() {
+        return open.size() - node.connections().size();
+    }
+
+    public NodeContext node() {
+        return node;
+    }
+
+    public void forwardWith(final Forwarder forwarder, final ForwardMode mode) {
+        node.setForwardMode(mode);
+        dispatcher.forwardWith(forwarder);
+    }
+
+    /** Tells this node's own clients that its shutdown has reached a stage. */
+    public void drain(final DrainStage stage) {
+        List.copyOf(open).stream()
+                .filter(session -> session.context().remote() == null)
+                .forEach(session -> session.drain(stage));
     }
 
     /**

@@ -87,7 +87,7 @@ public final class StreamOperations {
     }
 
     public boolean configureIdempotentIds(final int seconds, final int maxIds) {
-        if (!writer.reserve(IdmpRows.EFFECT_BYTES)) {
+        if (!writer.reserve(IdmpRows.EFFECT_BYTES + Watches.MARK_BYTES)) {
             return false;
         }
         streams.idmp().configure(seconds, maxIds);

@@ -112,7 +112,7 @@ public final class StreamWriter {
 
     /** Covers one of the other changes. */
     public boolean reserveChange() {
-        return reserve(changeBytes() + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES);
+        return reserve(changeBytes() + Watches.MARK_BYTES + IdmpRows.DELETE_BYTES + GroupWriter.DELETE_GROUPS_BYTES);
     }
 
     /** Covers changes to several streams, given the sum of their {@link #deleteBytes}. */
@@ -132,6 +132,7 @@ public final class StreamWriter {
     public int deleteBytes() {
         return TableEntry.EFFECT_HEADER_LENGTH
                 + stream.keyLength
+                + Watches.MARK_BYTES
                 + StreamIndex.dropBytes(stream)
                 + IdmpRows.DELETE_BYTES
                 + GroupWriter.DELETE_GROUPS_BYTES;

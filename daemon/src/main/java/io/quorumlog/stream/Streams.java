@@ -59,7 +59,8 @@ public final class Streams {
         reader = new StreamReader(log, proposer, work, 1);
         index = new StreamIndex(table, proposer, reader);
         groups = new Groups(log, rows, proposer, stream);
-        watches = new Watches(rows, proposer, stream);
+        watches = new Watches(log, table, proposer, stream);
+        table.observe(watches);
         idmp = new IdmpRows(rows, proposer, stream);
         writer = new StreamWriter(
                 log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);
@@ -91,6 +92,11 @@ public final class Streams {
     /** Whether commands may use the table: it is loaded, and no transaction holds it. */
     public boolean isReady() {
         return isLoaded() && !staged.isOpen();
+    }
+
+    /** Whether the log has entries that the table has yet to apply. */
+    public boolean isLoading() {
+        return table.isLoading();
     }
 
     public boolean isLoaded() {

@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Allocates memory outside the Java heap and the JVM's limit on direct buffers, because connections may use all of both. The
- * memory is freed only when this object is garbage, so no buffer may outlive it.
+ * memory is freed at the latest when this object is garbage, so no buffer may outlive it.
  */
 public final class NativeMemory {
     /** In a class of its own, so that its thread starts only with the first allocation. */
@@ -22,7 +22,7 @@ public final class NativeMemory {
     private final UnsafeBuffer temporary = new UnsafeBuffer(0, 0);
 
     /** @param beforeGrowth gets the new total, and throws if the node must stop instead */
-    NativeMemory(final LongConsumer beforeGrowth) {
+    public NativeMemory(final LongConsumer beforeGrowth) {
         this.beforeGrowth = beforeGrowth;
     }
 
@@ -34,7 +34,15 @@ public final class NativeMemory {
         return new UnsafeBuffer(address, length);
     }
 
-    /** Resizes the one buffer that can be freed early, and keeps its content. 0 frees it. */
+    /** Frees an allocation early. */
+    public void free(final UnsafeBuffer buffer) {
+        addresses.fastUnorderedRemoveLong(buffer.addressOffset());
+        UnsafeApi.freeMemory(buffer.addressOffset());
+        grow(-buffer.capacity());
+        buffer.wrap(0, 0);
+    }
+
+    /** Resizes the one temporary buffer, and keeps its content. 0 frees it. */
     public UnsafeBuffer resizeTemporary(final int length) {
         grow(length - temporary.capacity());
         addresses.setLong(0, UnsafeApi.reallocateMemory(addresses.getLong(0), length));

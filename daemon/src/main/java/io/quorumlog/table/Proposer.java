@@ -5,9 +5,12 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.CheckpointEntry;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Raft;
+import java.util.function.ObjLongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,6 +35,9 @@ public final class Proposer {
     private final TableEntryBuilder effects = new TableEntryBuilder();
     private final UnsafeBuffer checkpoint = new UnsafeBuffer(new byte[CheckpointEntry.MAX_LENGTH]);
 
+    private final SegmentWriter replies = new SegmentWriter(Long.BYTES);
+    private ObjLongConsumer<SegmentWriter> onReplies = (segments, index) -> {};
+    private int replyBytes;
     private boolean isOpen;
     private int room;
 
@@ -66,7 +72,7 @@ public final class Proposer {
      * @return false if Raft accepts no proposals now
      */
     public boolean reserve(final int entries, final int payloadBytes, final int effectBytes) {
-        final int bytes = entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes;
+        final int bytes = entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + replyBytes;
         if (isOpen && takeRoom(bytes)) {
             return true;
         }
@@ -115,7 +121,8 @@ public final class Proposer {
         if (!raft.acceptsControlEntries()) {
             return false;
         }
-        log.reserveBatch(entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + EMPTY_TABLE_ENTRY_BYTES);
+        log.reserveBatch(
+                entries * LogRecord.HEADER_LENGTH + payloadBytes + effectBytes + replyBytes + EMPTY_TABLE_ENTRY_BYTES);
         room = 0;
         isOpen = true;
         return true;
@@ -147,7 +154,7 @@ public final class Proposer {
      * @param isLast whether it is the last entry of the reservation
      */
     public long appendInBatch(final DirectBuffer payload, final int offset, final int length, final boolean isLast) {
-        isOpen = !isLast || !effects.isEmpty();
+        isOpen = !isLast || !effects.isEmpty() || !replies.isEmpty();
         return raft.proposeInBatch(RecordKind.CLIENT, isOpen, payload, offset, length);
     }
 
@@ -210,6 +217,41 @@ public final class Proposer {
         row.patch(value, 0, length);
     }
 
+    /** Logs an effect that changes no row, for those who observe the table's entries. */
+    public void mark(final DirectBuffer key, final int keyLength) {
+        if (staged.isOpen()) {
+            staged.mark(key, keyLength);
+        } else {
+            effects.add(TableEntry.PATCH, key, 0, keyLength, 0);
+        }
+    }
+
+    /** Adds this much to each reservation from now on, for {@link #replies}. */
+    public void expectReply(final int bytes) {
+        replyBytes = bytes;
+    }
+
+    /** Where the next segment of a forwarded reply goes. It is committed together with the open batch's changes. */
+    public SegmentWriter replies() {
+        Invariant.check(isOpen, "a reply is not in the batch of its change");
+        if (replies.isFull()) {
+            appendReplies();
+        }
+        return replies;
+    }
+
+    /** Sets what gets each entry with replies, and its index. */
+    public void onReplies(final ObjLongConsumer<SegmentWriter> listener) {
+        onReplies = listener;
+    }
+
+    private void appendReplies() {
+        if (!replies.isEmpty()) {
+            onReplies.accept(replies, appendReferenced(RecordKind.REPLIES, replies.buffer(), replies.length()));
+            replies.clear();
+        }
+    }
+
     /** The changes that will end the open batch. */
     TableEntryBuilder effects() {
         return effects;
@@ -219,6 +261,7 @@ public final class Proposer {
     public void endBatch() {
         if (isOpen) {
             isOpen = false;
+            appendReplies();
             final DirectBuffer payload = effects.finish(log.lastClientIndex());
             table.onProposed(raft.proposeInBatch(RecordKind.TABLE, false, payload, 0, effects.length()));
             effects.clear();

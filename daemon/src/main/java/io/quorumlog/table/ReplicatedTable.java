@@ -27,6 +27,14 @@ public final class ReplicatedTable implements LogListener {
     /** Of table entries per iteration. */
     private static final int MAX_APPLIED_BYTES = 384 * 1024;
 
+    /** Sees the effects other than {@code PUT} that this member applies from its log, before they apply. */
+    public interface Observer {
+        default void onEffect(final TableEntry effect, final long index) {}
+
+        /** The entries from this index on are applied again. Earlier ones may never have been seen. */
+        default void onLoad(final long start) {}
+    }
+
     private enum Stage {
         /** The rows are not those of the log. */
         STALE,
@@ -44,6 +52,7 @@ public final class ReplicatedTable implements LogListener {
 
     private Stage stage = Stage.STALE;
     private Runnable beforeLogChange = () -> {};
+    private Observer observer = new Observer() {};
     private long loadStart;
     private long seenLogBytes;
     private long receivedBytes;
@@ -102,6 +111,11 @@ public final class ReplicatedTable implements LogListener {
         beforeLogChange = action;
     }
 
+    public void observe(final Observer newObserver) {
+        observer = newObserver;
+        observer.onLoad(loadStart);
+    }
+
     /** Loads a slice, if the table is being loaded. */
     public void onIteration() {
         long applied = 0;
@@ -141,12 +155,16 @@ public final class ReplicatedTable implements LogListener {
         stage = isComplete ? Stage.CURRENT : Stage.LOADING;
         loadStart = Math.max(log.checkpointStart(), log.baseIndex() + 1);
         cursor.seek(loadStart);
+        observer.onLoad(loadStart);
         seenLogBytes = log.bytes();
     }
 
     private void apply(final LogRecord entry) {
         if (entry.kind() == RecordKind.TABLE) {
             for (effects.wrap(entry); effects.next(); ) {
+                if (effects.operation() != TableEntry.PUT) {
+                    observer.onEffect(effects, entry.index());
+                }
                 rows.apply(
                         effects.operation(),
                         effects.buffer(),

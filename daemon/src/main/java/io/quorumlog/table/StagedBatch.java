@@ -39,6 +39,7 @@ public final class StagedBatch {
     private final List<byte[]> entries = new ArrayList<>();
 
     private final List<UnsafeBuffer> clearedPrefixes = new ArrayList<>();
+    private final List<UnsafeBuffer> marks = new ArrayList<>();
     private final List<Runnable> deferred = new ArrayList<>();
     private final TableEntryBuilder overflow = new TableEntryBuilder();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
@@ -211,6 +212,13 @@ public final class StagedBatch {
         row.patch(value, 0, length);
     }
 
+    void mark(final DirectBuffer source, final int length) {
+        final UnsafeBuffer key = new UnsafeBuffer(new byte[length]);
+        key.putBytes(0, source, 0, length);
+        marks.add(key);
+        effectBytes += TableEntry.EFFECT_HEADER_LENGTH + length;
+    }
+
     void clear(final DirectBuffer source, final int length) {
         final UnsafeBuffer prefix = new UnsafeBuffer(new byte[length]);
         prefix.putBytes(0, source, 0, length);
@@ -224,12 +232,13 @@ public final class StagedBatch {
      * Appends it as one batch, unless it is empty. It must be within the limits, and Raft must accept proposals.
      *
      * @param appendClientEntries appends them without ending the batch
+     * @param logReply writes at most {@code replyBytes} to {@link Proposer#replies}
      */
-    public void propose(final Runnable appendClientEntries) {
+    public void propose(final Runnable appendClientEntries, final int replyBytes, final Runnable logReply) {
         Invariant.check(!isStale() && spillsLeft == 0, "the log has changed under a staged batch");
         close();
         if (!isEmpty()) {
-            proposer.openBatch(batchBytes());
+            proposer.openBatch(batchBytes() + replyBytes);
             appendClientEntries.run();
             for (final byte[] entry : entries) {
                 view.wrap(entry);
@@ -237,9 +246,11 @@ public final class StagedBatch {
                 proposer.appendReferenced(entry[0], payload, payload.capacity());
             }
             clearedPrefixes.forEach(prefix -> addEffect(TableEntry.CLEAR, prefix, 0, prefix.capacity(), 0));
+            marks.forEach(key -> addEffect(TableEntry.PATCH, key, 0, key.capacity(), 0));
             undo.listChanges((operation, row, valueLength) ->
                     addEffect(operation, row.buffer(), row.keyOffset(), row.keyLength(), valueLength));
             appendOverflow();
+            logReply.run();
             proposer.endBatch();
         }
         deferred.forEach(Runnable::run);
@@ -302,6 +313,7 @@ public final class StagedBatch {
         entries.clear();
         deferred.clear();
         clearedPrefixes.clear();
+        marks.clear();
         undo.reset();
         reserveSpills(0);
         view.wrap(0, 0);

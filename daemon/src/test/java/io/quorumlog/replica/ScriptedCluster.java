@@ -8,6 +8,7 @@ import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
@@ -81,6 +82,12 @@ final class ScriptedCluster {
         connect(members, handshake);
         await("the bootstrap", () -> members.stream().allMatch(each -> each.replica.commitIndex() > 0));
         run(100);
+    }
+
+    /** Turns forwarding on until a member's next start. */
+    ScriptedCluster forwarding() {
+        members.forEach(each -> each.replica.sessions().node().setForwardMode(ForwardMode.ON));
+        return this;
     }
 
     /** Starts the node with the next ID with {@code join=true}. It is not connected. */
@@ -274,6 +281,7 @@ final class ScriptedCluster {
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
         private final Membership configured;
+        private final List<ReplicaClient> clients = new ArrayList<>();
         private int claimedFor;
         private long nowNs;
 
@@ -311,7 +319,14 @@ final class ScriptedCluster {
                     new NoEnvironment(true, disk, new ArrayList<>(), limits, new ArrayList<>(), initialCompaction);
 
             replica = new Replica(config, log, this, bound -> bound * id / 10, environment, null, nowNs);
-            client = new ReplicaClient(replica, () -> run(1));
+            clients.clear();
+            client = connect();
+        }
+
+        ReplicaClient connect() {
+            final ReplicaClient connected = new ReplicaClient(replica, () -> run(1));
+            clients.add(connected);
+            return connected;
         }
 
         String ask(final String... requests) {
@@ -344,7 +359,7 @@ final class ScriptedCluster {
                     afterFrame.run();
                 }
             }
-            client.offer();
+            clients.forEach(ReplicaClient::offer);
             replica.fireTimers();
             replica.sendPending();
             final long seq = replica.lastRecordSeq();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
@@ -100,6 +101,7 @@ final class SingleMember {
                 "fsync");
         final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits, audits, Compaction.OFF);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
+        replica.sessions().node().setForwardMode(ForwardMode.ON);
         clients.clear();
         idle(1);
         assertTrue(replica.isLeader());

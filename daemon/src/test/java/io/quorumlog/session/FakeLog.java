@@ -406,6 +406,11 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public long electionTimeoutNs() {
+        return uncertainAfterNs() / 3;
+    }
+
+    @Override
     public long uncertainAfterNs() {
         return UNCERTAIN_AFTER_NS;
     }

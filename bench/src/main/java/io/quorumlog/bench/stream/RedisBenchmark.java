@@ -19,24 +19,30 @@ final class RedisBenchmark implements Series.Workload {
     private static final long LEAST_REQUESTS = 2048;
     private static final Pattern RATE = Pattern.compile("^\"[^\"]*\",\"([0-9.]+)\"", Pattern.MULTILINE);
 
-    private final Contender.Target target;
+    private final InetSocketAddress address;
+    private final List<ProcessHandle> processes;
     private final String arguments;
     private double lastRate;
 
     /** The arguments are options and a command, separated by spaces. */
     RedisBenchmark(final Contender.Target target, final String arguments) {
-        this.target = target;
+        this(target.address(), target.processes(), arguments);
+    }
+
+    RedisBenchmark(final InetSocketAddress address, final List<ProcessHandle> processes, final String arguments) {
+        this.address = address;
+        this.processes = processes;
         this.arguments = arguments;
     }
 
     @Override
     public Sample run(final long turnNs) throws IOException, InterruptedException {
         // The program's own rate leaves out its startup.
-        return Sample.time(target.processes(), () -> send(turnNs / 1e9)).withRate(lastRate);
+        return Sample.time(processes, () -> send(turnNs / 1e9)).withRate(lastRate);
     }
 
     private long send(final double seconds) throws IOException, InterruptedException {
-        final InetSocketAddress address = target.address();
+
         // The program takes no duration, so the last turn's rate sets the length of this one.
         final long count = Math.max(LEAST_REQUESTS, (long) (lastRate * seconds));
         final List<String> command = new ArrayList<>(List.of(PROGRAM, "--csv", "-n", Long.toString(count)));

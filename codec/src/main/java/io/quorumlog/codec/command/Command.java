@@ -12,6 +12,7 @@ import static io.quorumlog.codec.command.CommandFlag.GROWS_GROUP;
 import static io.quorumlog.codec.command.CommandFlag.IDENTIFIES_LIBRARY;
 import static io.quorumlog.codec.command.CommandFlag.IN_CLI;
 import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
+import static io.quorumlog.codec.command.CommandFlag.LONG_REPLY;
 import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
 import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
 import static io.quorumlog.codec.command.CommandSpec.ANY;
@@ -123,7 +124,7 @@ public enum Command {
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(arguments(6, ANY)
             .changesStreams()
-            .flags(SEARCHES, GROWS_GROUP, BLOCKS_IN_ELECTION)
+            .flags(SEARCHES, GROWS_GROUP, BLOCKS_IN_ELECTION, LONG_REPLY)
             .help("GROUP g c STREAMS key id", "gives consumer c new messages (>), or its pending ones after an ID")),
     XACK(arguments(3, ANY)
             .changesStreams()
@@ -134,11 +135,11 @@ public enum Command {
             .help("key group [start end n]", "counts or lists a group's pending messages")),
     XCLAIM(arguments(5, ANY)
             .changesStreams()
-            .flags(SEARCHES, GROWS_GROUP)
+            .flags(SEARCHES, GROWS_GROUP, LONG_REPLY)
             .help("key group c idle-ms id ...", "gives idle pending messages to consumer c")),
     XAUTOCLAIM(arguments(5, ANY)
             .changesStreams()
-            .flags(SEARCHES, GROWS_GROUP)
+            .flags(SEARCHES, GROWS_GROUP, LONG_REPLY)
             .help("key group c idle-ms id", "the same for the idle messages from an ID on")),
     XINFO(arguments(1, ANY)
             .readsStreams()
@@ -222,8 +223,8 @@ public enum Command {
     HELLO(arguments(0, ANY).needs(Permission.NONE).flags(IDENTIFIES_LIBRARY)),
     WATCH(arguments(1, ANY).level(Level.STREAMS).flags(LEADER_ONLY, AS_IN_REDIS)),
     UNWATCH(arguments(0, 0).flags(AS_IN_REDIS)),
-    WAIT(arguments(2, 2).flags(LEADER_ONLY, AS_IN_REDIS)),
-    WAITAOF(arguments(3, 3).flags(LEADER_ONLY, AS_IN_REDIS)),
+    WAIT(arguments(2, 2).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS)),
+    WAITAOF(arguments(3, 3).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS)),
     XCFGSET(arguments(1, ANY).changesStreams()),
     UNLINK(arguments(1, ANY).changesStreams()),
     EXISTS(arguments(1, ANY).readsStreams()),

@@ -17,6 +17,8 @@ public enum CommandFlag {
     GROWS_GROUP,
     /** A Redis library's request blocks through an election, instead of being refused. */
     BLOCKS_IN_ELECTION,
+    /** Its reply may be much longer than the request, or it may block. */
+    LONG_REPLY,
     /** It may start while earlier requests still wait for their replies. */
     PIPELINED,
     /** With an argument it needs {@link Permission#ADMIN}. */

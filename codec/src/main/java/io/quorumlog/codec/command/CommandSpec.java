@@ -67,7 +67,8 @@ final class CommandSpec {
     }
 
     CommandSpec readsStreams() {
-        return level(Level.STREAMS).flags(CommandFlag.FRESH_READ, CommandFlag.SEARCHES, CommandFlag.AS_IN_REDIS);
+        return level(Level.STREAMS)
+                .flags(CommandFlag.FRESH_READ, CommandFlag.LONG_REPLY, CommandFlag.SEARCHES, CommandFlag.AS_IN_REDIS);
     }
 
     CommandSpec changesStreams() {

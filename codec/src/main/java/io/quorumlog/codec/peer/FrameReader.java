@@ -24,6 +24,7 @@ public final class FrameReader {
     private final MembersMessage members = new MembersMessage();
     private final ClockReading clockReading = new ClockReading();
     private final BatchPart batchPart = new BatchPart();
+    private final ForwardMessage forward = new ForwardMessage();
 
     public FrameReader(final PeerLimits limits) {
         this.limits = limits;
@@ -91,6 +92,7 @@ public final class FrameReader {
             case MessageKind.MEMBERS -> members;
             case MessageKind.CLOCK_READING -> clockReading;
             case MessageKind.BATCH_PART -> batchPart;
+            case MessageKind.FORWARD -> forward;
             default -> null;
         };
     }

@@ -14,6 +14,7 @@ public final class MessageKind {
     public static final byte MEMBERS = 10;
     public static final byte CLOCK_READING = 11;
     public static final byte BATCH_PART = 12;
+    public static final byte FORWARD = 13;
 
     private MessageKind() {}
 }

@@ -36,7 +36,8 @@ public abstract sealed class PeerMessage
                 ReadIndexMessage,
                 MembersMessage,
                 ClockReading,
-                BatchPart {
+                BatchPart,
+                ForwardMessage {
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + SIZE_OF_INT;
     public static final int VERSION_OFFSET = KIND_OFFSET + SIZE_OF_BYTE;

@@ -32,8 +32,11 @@ public final class RecordKind {
 
     /** A {@link #MESSAGE} that the leader has appended again, so that its old file can be deleted. */
     public static final byte COPY = 11;
+
+    /** Replies to forwarded requests: the index of the last client entry before it (8), and {@link Segment}s. */
+    public static final byte REPLIES = 12;
     /** The last kind of entry that this version knows; those up to 31 are kept for later ones. */
-    public static final byte LAST_ENTRY_KIND = COPY;
+    public static final byte LAST_ENTRY_KIND = REPLIES;
     /** Term, vote, commit watermark, and what had been flushed when it was written. */
     public static final byte HARD_STATE = 32;
     /** The first record of a file: makes the file self-contained. */
@@ -67,6 +70,7 @@ public final class RecordKind {
         new Row("message", 5, ANY_LENGTH),
         new Row("node", 5, ANY_LENGTH),
         new Row("copy", 5, ANY_LENGTH),
+        new Row("replies", 6, ANY_LENGTH),
     };
 
     private RecordKind() {}
@@ -88,6 +92,9 @@ public final class RecordKind {
         if (isMessageOrCopy(kind)) {
             return MessageEntry.isWellFormed(payload, offset, payloadLength);
         }
+        if (kind == REPLIES) {
+            return Segment.areWellFormed(payload, offset + Long.BYTES, payloadLength - Long.BYTES);
+        }
         if (kind == NODE) {
             return payloadLength > Long.BYTES && payloadLength <= Long.BYTES + TableEntry.MAX_ROW_BYTES;
         }
@@ -106,7 +113,7 @@ public final class RecordKind {
      * of the last client entry before them.
      */
     public static boolean isUnlisted(final byte kind) {
-        return kind == TABLE || kind == NODE || isMessageOrCopy(kind);
+        return kind == TABLE || kind == NODE || kind == REPLIES || isMessageOrCopy(kind);
     }
 
     /** Whether the payload is a {@link MessageEntry}. */

@@ -9,6 +9,7 @@ import io.quorumlog.codec.command.CommandFlag;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -86,6 +87,30 @@ public final class Request {
     /** The buffer that holds the arguments. */
     public DirectBuffer buffer() {
         return buffer;
+    }
+
+    /** Its length as a RESP array. */
+    public int encodedLength() {
+        if (!inline) {
+            return argumentOffset(argumentCount - 1) + argumentLength(argumentCount - 1) + 2 - start;
+        }
+        int length = ReplyWriter.headerLength(argumentCount);
+        for (int i = 0; i < argumentCount; i++) {
+            length += ReplyWriter.bulkLength(argumentLength(i));
+        }
+        return length;
+    }
+
+    /** Writes it as a RESP array. */
+    public void encode(MutableDirectBuffer target, int offset) {
+        if (!inline) {
+            target.putBytes(offset, buffer, start, encodedLength());
+            return;
+        }
+        int at = offset + ReplyWriter.arrayHeader(target, offset, argumentCount);
+        for (int i = 0; i < argumentCount; i++) {
+            at += ReplyWriter.bulk(target, at, buffer, argumentOffset(i), argumentLength(i));
+        }
     }
 
     /** Whether it came as a line of text rather than as an array. */

@@ -29,7 +29,7 @@ class PeerFramePropertyTest {
     /** Year 9999. */
     private static final long LATEST_MS = 253_402_300_799_999L;
     /** By kind; 0 for one that this version does not know. */
-    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 50, 0};
+    private static final int[] FIXED_LENGTHS = {0, 54, 36, 28, 50, 58, 16, 16, 24, 32, 24, 34, 50, 42, 0};
 
     private final FrameReader reader = new FrameReader(new PeerLimits(MAX_PAYLOAD));
 
@@ -77,6 +77,13 @@ class PeerFramePropertyTest {
             final int members = frame.getShort(52) & 0xFFFF;
             return frame.getLong(16) != MAGIC || members > 64 || frame.capacity() < 54 + 2 * members;
         }
+        if (kind == 13) {
+            int end = 42;
+            while (end + 4 <= frame.capacity()) {
+                end += 4 + (frame.getInt(end) >>> 8);
+            }
+            return end != frame.capacity();
+        }
         if (kind == 11) {
             return frame.getLong(24) < 0 || frame.getLong(24) > LATEST_MS;
         }
@@ -119,6 +126,11 @@ class PeerFramePropertyTest {
             assertEquals(frame.getLong(40), entries.round());
             assertEquals((frame.getShort(48) & 1) != 0, entries.endsBlankness());
             assertFalse(entries.entries().next());
+        } else if (message instanceof ForwardMessage forward) {
+            assertEquals(frame.getLong(16), forward.channel());
+            assertEquals(frame.getLong(24), forward.number());
+            assertEquals(frame.getLong(32), forward.commitIndex());
+            assertEquals(frame.getShort(40) & 0xFFFF, forward.type());
         } else if (message instanceof BatchPart part) {
             assertEquals(frame.getLong(16), part.prevIndex());
             assertTrue(part.isEmpty());

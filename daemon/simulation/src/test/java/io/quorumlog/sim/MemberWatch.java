@@ -87,6 +87,7 @@ final class MemberWatch {
             case RecordKind.TABLE -> "writes table entry";
             case RecordKind.CHECKPOINT -> "writes checkpoint";
             case RecordKind.MESSAGE -> "writes message";
+            case RecordKind.REPLIES -> "writes replies";
             case RecordKind.COPY -> "writes copy";
             case RecordKind.NODE -> "writes index node";
             case RecordKind.FILE_STATE -> "writes file state";

@@ -27,7 +27,11 @@ final class SimCaller implements SimConnection.Client {
     /** Whether it has a connection. Closes one that has been silent for too long. */
     boolean checkConnection() {
         final long silenceNs = simulation.queue().nowNs() - lastAnswerNs;
-        if (!isIdle() && silenceNs > PATIENCE_TIMEOUTS * simulation.plan().electionTimeoutNs) {
+        if (!isIdle()
+                && silenceNs
+                        > (WriterPlan.forwards(simulation.seed()) ? 3 : 1)
+                                * PATIENCE_TIMEOUTS
+                                * simulation.plan().electionTimeoutNs) {
             tryAnotherMember();
         }
         return connection != null;

@@ -1,11 +1,13 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
@@ -944,6 +946,16 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     @Override
+    public ForwardMode forwardMode() {
+        return WriterPlan.forwards(simulation.seed()) ? ForwardMode.ON : ForwardMode.OFF;
+    }
+
+    @Override
+    public AccessPolicy accessPolicy() {
+        return WriterPlan.forwards(simulation.seed()) ? SimGuest.policyOf(id()) : AccessPolicy.OPEN;
+    }
+
+    @Override
     public Compaction initialCompaction() {
         return simulation.plan().disks.compaction();
     }
@@ -1041,7 +1053,7 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     private boolean hasStagedBatch() {
-        if (!isUp() || !WriterPlan.hasTransactions(simulation.seed())) {
+        if (!isUp() || !(WriterPlan.hasTransactions(simulation.seed()) || WriterPlan.hasSequences(simulation.seed()))) {
             return false;
         }
         try {

@@ -66,6 +66,7 @@ final class Simulation {
     private final List<SimStreamClient> streamClients = new ArrayList<>();
     private final List<SimGroupClient> groupClients = new ArrayList<>();
     private final List<SimTransactionClient> transactionClients = new ArrayList<>();
+    private final List<SimSequenceClient> sequenceClients = new ArrayList<>();
     private final List<SimOperator> operators = new ArrayList<>();
     private final MembershipLiveness membershipLiveness;
     private final List<SimProducer> producers = new ArrayList<>();
@@ -118,7 +119,9 @@ final class Simulation {
         while (plan.membership.changes() && operators.size() < OPERATORS) {
             operators.add(new SimOperator(this, ++id, random.split()));
         }
-        while ((WriterPlan.hasStreams(seed) || plan.disks.isFinite()) && streamClients.size() < STREAM_CLIENTS) {
+        while ((WriterPlan.hasStreams(seed) || plan.disks.isFinite())
+                && !WriterPlan.hasSequences(seed)
+                && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
         while (WriterPlan.hasGroups(seed) && groupClients.size() < STREAM_CLIENTS) {
@@ -126,6 +129,12 @@ final class Simulation {
         }
         while (WriterPlan.hasTransactions(seed) && transactionClients.size() < STREAM_CLIENTS) {
             transactionClients.add(new SimTransactionClient(this, ++id, transactionClients.isEmpty(), random.split()));
+        }
+        while (WriterPlan.hasSequences(seed) && sequenceClients.size() < STREAM_CLIENTS) {
+            sequenceClients.add(new SimSequenceClient(this, ++id, random.split()));
+        }
+        if (WriterPlan.hasSequences(seed)) {
+            queue.at(0, new SimGuest(this, ++id, random.split())::step);
         }
         if (plan.disks.isFinite()) {
             producers.add(new SimProducer(this, ++id, random.split()));
@@ -161,6 +170,7 @@ final class Simulation {
             streamClients.forEach(client -> queue.at(0, client::step));
             groupClients.forEach(client -> queue.at(0, client::step));
             transactionClients.forEach(client -> queue.at(0, client::step));
+            sequenceClients.forEach(client -> queue.at(0, client::step));
             operators.forEach(operator -> queue.at(0, operator::step));
             faults.start();
             runUntil(plan.durationNs);
@@ -192,6 +202,11 @@ final class Simulation {
             }
             if (WriterPlan.hasStreams(seed) && leader().log().level() >= Level.STREAMS) {
                 checkStreams();
+            }
+            if (WriterPlan.hasSequences(seed)
+                    && members().size() > 2
+                    && leader().log().level() >= Level.VERSION_0_4) {
+                new ForwardingFaults(this).run((int) (seed % 1000));
             }
             if (members().size() > 2) {
                 comeToBeSucceeded();
@@ -330,7 +345,8 @@ final class Simulation {
             reached(Outcome.STREAM_EXPIRED);
         }
         CleanerLiveness.check(this);
-        if (seed % 2 == 0) {
+        // With forwarding, the deposed leader would repeat its requests.
+        if (seed % 2 == 0 && !WriterPlan.forwards(seed)) {
             new StreamComeback(this).run();
         }
         final boolean wipes = seed % 4 == 1;
@@ -464,6 +480,9 @@ final class Simulation {
         }
         if (!transactionClients.stream().allMatch(SimTransactionClient::isAnswered)) {
             return "a transaction is not answered";
+        }
+        if (!sequenceClients.stream().allMatch(SimSequenceClient::isAnswered)) {
+            return "a forwarded request is not answered";
         }
         if (!streamClients.stream().allMatch(SimStreamClient::isAnswered)) {
             return "a stream command is not answered";

@@ -21,6 +21,7 @@ class SimulationTest {
     private static final long GROUP_SEEDS = 8;
     private static final long TRANSACTION_SEEDS = 8;
     private static final int DISK_SEEDS = 12;
+    private static final int FORWARD_SEEDS = 48;
     private static final int MISTAKE_SEEDS = 30;
     private static final int FURTHER_TRANSACTION_SEEDS = 72;
 
@@ -37,6 +38,7 @@ class SimulationTest {
         tally.add(runAfter(WriterPlan.GROUP_BLOCK + GROUP_SEEDS, 1));
         tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS, 1));
         tally.add(runAfter(DiskPlan.BLOCK + DISK_SEEDS, 3));
+        tally.add(runAfter(WriterPlan.FORWARD_BLOCK + FORWARD_SEEDS, 4));
         assertTrue(tally.events() > 1_000 * SAMPLE_SEEDS);
     }
 
@@ -52,6 +54,7 @@ class SimulationTest {
         tally.add(run(WriterPlan.GROUP_BLOCK + 1, WriterPlan.GROUP_BLOCK + GROUP_SEEDS));
         tally.add(run(WriterPlan.TRANSACTION_BLOCK + 1, WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS));
         tally.add(runAfter(DiskPlan.BLOCK, DISK_SEEDS));
+        tally.add(runAfter(WriterPlan.FORWARD_BLOCK, FORWARD_SEEDS));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 

@@ -38,6 +38,9 @@ record WriterPlan(
     /** From this seed up to the transactions, there is also a consumer group. */
     static final long GROUP_BLOCK = STREAM_BLOCK + 8_000;
 
+    /** From this seed up to the groups, members forward. Four seeds each have a group, transactions, or checked sequences. */
+    static final long FORWARD_BLOCK = STREAM_BLOCK + 6_000;
+
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
@@ -53,12 +56,24 @@ record WriterPlan(
         return seed >= STREAM_BLOCK && seed < STREAM_BLOCK + BLOCK;
     }
 
+    static boolean forwards(final long seed) {
+        return seed >= FORWARD_BLOCK && seed < GROUP_BLOCK;
+    }
+
+    private static long forwardedWork(final long seed) {
+        return forwards(seed) ? (seed - FORWARD_BLOCK) / 4 % 4 : -1;
+    }
+
+    static boolean hasSequences(final long seed) {
+        return forwardedWork(seed) % 2 == 0;
+    }
+
     static boolean hasGroups(final long seed) {
-        return seed >= GROUP_BLOCK && seed < TRANSACTION_BLOCK;
+        return (seed >= GROUP_BLOCK && seed < TRANSACTION_BLOCK) || forwardedWork(seed) == 1;
     }
 
     static boolean hasTransactions(final long seed) {
-        return hasStreams(seed) && seed >= TRANSACTION_BLOCK;
+        return (hasStreams(seed) && seed >= TRANSACTION_BLOCK) || forwardedWork(seed) == 3;
     }
 
     /** Three in seven stream seeds split batches into parts of 1, 151 or 301 bytes. A part has at least one entry. */

@@ -74,7 +74,7 @@ final class StatusReport {
             report.keyspace(context.streams());
         }
         if (isWanted(request, REPLICATION)) {
-            report.replication();
+            report.replication(context.node().isMaster());
         }
         return report.text.toString();
     }
@@ -211,10 +211,10 @@ final class StatusReport {
      * The section at which libraries look before they use a connection. They leave a replica alone that has no master,
      * or is loading.
      */
-    private void replication() {
+    private void replication(final boolean isMaster) {
         line().append("# Replication");
         key("loading").append(0);
-        if (status.role().equals(RoleKind.LEADER.toString())) {
+        if (isMaster) {
             final List<NodeStatus.Member> others = status.advertised().stream()
                     .filter(member -> member.connected() && member.id() != status.nodeId())
                     .toList();

@@ -3,7 +3,6 @@ package io.quorumlog.command.compat;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ActiveCommand;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
@@ -105,9 +104,8 @@ public final class ClientCommand {
         if (arguments.error() != null) {
             return context.node().newResult().error(arguments.error());
         }
-        final ActiveCommand blocked = other != null && isVisible(other, context) ? other.active() : null;
-        final boolean isUnblocked =
-                blocked != null && blocked.unblock(fails ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null);
+        final CommandContext blocked = other != null && isVisible(other, context) ? other : null;
+        final boolean isUnblocked = blocked != null && blocked.unblock(fails);
         return context.node().newResult().integer(isUnblocked ? 1 : 0);
     }
 }

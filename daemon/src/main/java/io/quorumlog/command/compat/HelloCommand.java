@@ -63,7 +63,7 @@ public final class HelloCommand {
         replies.bulk("mode");
         replies.bulk(redisMode(context));
         replies.bulk("role");
-        replies.bulk(context.consensus().isLeader() ? "master" : "replica");
+        replies.bulk(context.node().isMaster() ? "master" : "replica");
         replies.bulk("modules");
         replies.arrayHeader(0);
     }

@@ -10,7 +10,6 @@ import io.quorumlog.command.Ports;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import io.quorumlog.raft.Quorum;
-import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
 import java.util.LinkedHashMap;
@@ -195,7 +194,7 @@ public final class SentinelCommands {
     public static Result role(final Request request, final CommandContext context, final Result result) {
         final Ports ports = context.node().ports();
         final NodeStatus status = ports.admin().status();
-        if (status.role().equals(RoleKind.LEADER.toString())) {
+        if (context.node().isMaster()) {
             return result.reply(replies -> leaderRole(status, replies));
         }
         final int leaderId = leaderId(ports);
@@ -224,7 +223,7 @@ public final class SentinelCommands {
             replies.arrayHeader(3);
             replies.bulk(place.host());
             replies.bulk(place.port());
-            replies.bulk(Long.toString(member.matchIndex()));
+            replies.bulk(Long.toString(Math.max(0, member.matchIndex())));
         }
     }
 }

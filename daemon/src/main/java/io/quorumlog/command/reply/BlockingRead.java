@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * that {@link BlockedReaders} wakes may append.
  *
  * <p>XREAD runs on any member, and blocks only after a committed state has had no messages. XREADGROUP needs the leader.
- * Frameworks may stop a consumer for good after an error, but they reconnect, so a library's connection is closed when
+ * Unless it is forwarded,
+ * a leader change ends it. Frameworks may stop a consumer for good after an error, but they reconnect, so a library's connection is closed when
  * another member leads.
  */
 public final class BlockingRead extends FreshReply {
@@ -79,7 +80,7 @@ public final class BlockingRead extends FreshReply {
     /** This node does not lead, and the connection's earlier replies are not written yet. */
     private boolean isLeaving;
 
-    private long electionDeadlineNs = NEVER;
+    private long electionStartNs = NEVER;
 
     private BlockingRead(final Attempts attempts, final CommandContext context) {
         super(context);
@@ -88,6 +89,7 @@ public final class BlockingRead extends FreshReply {
         isGroup = command.is(CommandFlag.LEADER_ONLY);
         mayPark = isGroup;
         untilNs = attempts.untilNs(context.arrivedNs());
+        term = consensus.term();
     }
 
     private Outcome start() {
@@ -104,7 +106,8 @@ public final class BlockingRead extends FreshReply {
 
     private void attempt() {
         isEmpty = false;
-        if (attempts.partial() != null && (!consensus.isLeader() || consensus.term() != term)) {
+        final boolean isKept = isGroup && context.origin() != null;
+        if ((attempts.partial() != null || isKept) && !leadsSameTerm()) {
             unpark();
             isLeaving = true;
             return;
@@ -125,23 +128,31 @@ public final class BlockingRead extends FreshReply {
         } else {
             result.outcome(Outcome.POLL);
         }
-        ReplyStage.endBatch(command, result, context);
+        context.proposer().expectReply(0);
         isEmpty = result.value() == EMPTY;
         final boolean isRetry = result.outcome() != Outcome.TAKEN;
         pin(attempts.partial());
         take(attempts.bytes());
-        hasChangedParts |= isRetry && result.changes() > 0;
+        hasChangedParts |= isRetry && result.changes() > 0 && !isKept;
+        final boolean waits = isEmpty && mayPark && !isTimeUp();
+        if (isRetry || waits) {
+            ReplyStage.endBatch(command, result, context);
+        }
         if (!isGroup && mayPark && (isEmpty || isRetry) && isTimeUp()) {
             context.replies().nullArray();
             cancel();
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
-        } else if (isEmpty && mayPark && !isTimeUp()) {
+        } else if (waits) {
             hasChangedParts = false;
             park(untilNs);
         } else {
             answer(result);
         }
+    }
+
+    private boolean leadsSameTerm() {
+        return consensus.isLeader() && consensus.term() == term;
     }
 
     private boolean closesOnFailover() {
@@ -150,7 +161,7 @@ public final class BlockingRead extends FreshReply {
 
     @Override
     public boolean unblock(final @Nullable String error) {
-        if (!isParked() || !isEmpty || (isGroup && !consensus.isLeader())) {
+        if (!isParked() || !isEmpty || (isGroup && !leadsSameTerm())) {
             return false;
         }
         untilNs = consensus.nowNs();
@@ -167,10 +178,14 @@ public final class BlockingRead extends FreshReply {
     private void answer(final Result result) {
         if (isGroup) {
             cancel();
-            ReplyStage.sendPlan(hasChangedParts ? result.changes(2) : result, closesOnFailover(), context);
+            final boolean isSent = ReplyStage.sendToOrigin(result, context);
+            ReplyStage.endBatch(command, result, context);
+            if (!isSent) {
+                ReplyStage.sendPlan(hasChangedParts ? result.changes(2) : result, closesOnFailover(), context);
+            }
         } else {
             unpark();
-            electionDeadlineNs = NEVER;
+            electionStartNs = NEVER;
             adopt(result.toPlan(context), attempts.bytes());
         }
     }
@@ -190,8 +205,8 @@ public final class BlockingRead extends FreshReply {
     /** Waits for a change of its streams or of the leader. Without a leader that serves it, it waits only for an election. */
     private void park(final long deadlineNs) {
         final boolean isServed = isGroup ? consensus.isLeader() : consensus.leaderId() != 0;
-        electionDeadlineNs =
-                isServed ? NEVER : Math.min(electionDeadlineNs, consensus.nowNs() + consensus.uncertainAfterNs());
+        electionStartNs = isServed ? NEVER : Math.min(electionStartNs, consensus.nowNs());
+        final long electionDeadlineNs = isServed ? NEVER : context.failoverDeadlineNs(electionStartNs);
         if (!isServed && (consensus.reachableLeaderId() != 0 || consensus.nowNs() >= electionDeadlineNs)) {
             unpark();
             isLeaving = true;
@@ -216,7 +231,9 @@ public final class BlockingRead extends FreshReply {
     public void resume() {
         super.resume();
         if (isLeaving && isWaiting() && context.pending().isEmpty()) {
-            if (closesOnFailover()) {
+            if (isGroup && context.forwardActive()) {
+                cancel();
+            } else if (closesOnFailover()) {
                 end(State.BROKEN);
             } else {
                 fail(hasChangedParts ? Errors.UNCERTAIN : context.node().notLeader());
@@ -229,7 +246,7 @@ public final class BlockingRead extends FreshReply {
     public void onBlockingEnded() {
         if (isParked() && !isGroup) {
             attempt();
-        } else if (isParked() && isEmpty && consensus.isLeader()) {
+        } else if (isParked() && isEmpty && leadsSameTerm()) {
             answer(context.node().newResult().reply(EMPTY));
         }
     }

@@ -4,6 +4,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplyPlan;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reply to a linearizable read, on any member. It is planned from the table, which includes uncommitted entries, and is
@@ -16,16 +17,20 @@ class FreshReply extends PlannedReply {
     private long planIndex;
     private long planTerm;
 
-    /** When it stops waiting for the commit; {@link #NEVER} unless it waits for one. */
-    private long giveUpNs = NEVER;
+    /** {@link #NEVER} unless it waits for a commit. */
+    private long plannedNs = NEVER;
+
+    private BlockingRead.@Nullable Attempts repetition;
 
     FreshReply(final CommandContext context) {
         super(context);
     }
 
-    Outcome send(final ReplyPlan plan) {
+    /** @param again runs the request again if its plan is replaced; null to answer with an error then */
+    Outcome send(final ReplyPlan plan, final BlockingRead.@Nullable Attempts again) {
         context.node().traffic().countRead();
-        adopt(plan, 0);
+        repetition = again;
+        adopt(plan, again == null ? 0 : again.bytes());
         resume();
         return context.continueWith(this);
     }
@@ -39,16 +44,16 @@ class FreshReply extends PlannedReply {
         setPlan(plan);
         planIndex = log.lastIndex();
         planTerm = log.termAt(planIndex);
-        giveUpNs = consensus.nowNs() + consensus.uncertainAfterNs();
+        plannedNs = consensus.nowNs();
     }
 
     @Override
     public void resume() {
         while (awaitsCommit() && (isPlanLost() || isPlanCommitted())) {
-            giveUpNs = NEVER;
+            plannedNs = NEVER;
             onDecided(!isPlanLost());
         }
-        if (awaitsCommit() && consensus.nowNs() >= giveUpNs) {
+        if (awaitsCommit() && consensus.nowNs() >= giveUpNs()) {
             giveUp();
         }
         super.resume();
@@ -58,13 +63,20 @@ class FreshReply extends PlannedReply {
     void onDecided(final boolean isCommitted) {
         if (isCommitted) {
             startWriting();
+        } else if (repetition != null && !context.output().isOverfull()) {
+            cancel();
+            repetition.block(context);
         } else {
             giveUp();
         }
     }
 
+    private long giveUpNs() {
+        return plannedNs == NEVER ? NEVER : context.failoverDeadlineNs(plannedNs);
+    }
+
     boolean awaitsCommit() {
-        return isWaiting() && giveUpNs != NEVER;
+        return isWaiting() && plannedNs != NEVER;
     }
 
     boolean isPlanCommitted() {
@@ -89,7 +101,7 @@ class FreshReply extends PlannedReply {
 
     @Override
     public long deadlineNs() {
-        return Math.min(super.deadlineNs(), giveUpNs);
+        return Math.min(super.deadlineNs(), giveUpNs());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorumlog.command.reply;
 
+import io.quorumlog.codec.record.Segment;
+import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.stream.Streams;
@@ -46,5 +48,23 @@ public final class MessageList implements ReplyPlan.Part {
             open = null;
         }
         return open == null && next == ids.size();
+    }
+
+    @Override
+    public void encode(final SegmentWriter out) {
+        out.begin(Segment.MESSAGE_LIST).number(ids.size());
+        for (int i = 0; i < ids.size(); i++) {
+            out.number(ids.get(i).ms()).number(ids.get(i).sequence());
+        }
+        out.bytes(snapshot);
+    }
+
+    static void decode(final Segment in, final ReplyPlan plan) {
+        final IdList ids = new IdList();
+        final StreamId id = new StreamId();
+        for (long left = in.number(); left > 0; left--) {
+            ids.add(id.set(in.number(), in.number()));
+        }
+        addTo(plan, in.bytes(), ids);
     }
 }

@@ -2,6 +2,8 @@ package io.quorumlog.command.reply;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.Segment;
+import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
@@ -16,6 +18,8 @@ public final class MessageRange implements ReplyPlan.Part {
     public static final StreamId HIGHEST = new StreamId().set(StreamId.MAX, StreamId.MAX);
 
     private static final long NONE = 0;
+    private static final int REVERSED = 1;
+    private static final int ARRAY = 2;
 
     private final byte[] snapshot;
     private final StreamId from;
@@ -79,6 +83,28 @@ public final class MessageRange implements ReplyPlan.Part {
             }
         }
         return isComplete();
+    }
+
+    @Override
+    public void encode(final SegmentWriter out) {
+        out.begin(Segment.MESSAGE_RANGE)
+                .number(from.ms())
+                .number(from.sequence())
+                .number(to.ms())
+                .number(to.sequence())
+                .number(most)
+                .number((isReversed ? REVERSED : 0) | (isArray ? ARRAY : 0))
+                .bytes(snapshot);
+    }
+
+    static MessageRange decode(final Segment in) {
+        final StreamId from = new StreamId().set(in.number(), in.number());
+        final StreamId to = new StreamId().set(in.number(), in.number());
+        final long most = in.number();
+        final long flags = in.number();
+        final MessageRange range = new MessageRange(in.bytes(), from, to, most, (flags & REVERSED) != 0);
+        range.isArray = (flags & ARRAY) != 0;
+        return range;
     }
 
     private boolean isComplete() {

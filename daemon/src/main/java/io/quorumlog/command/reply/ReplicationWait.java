@@ -41,7 +41,7 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
         consensus = context.consensus();
         log = context.log();
         startNs = consensus.nowNs();
-        untilNs = ReadOptions.blocksUntilNs(startNs, timeoutMs);
+        untilNs = ReadOptions.blocksUntilNs(context.remote() == null ? startNs : context.arrivedNs(), timeoutMs);
     }
 
     /** Earlier writes may be unanswered, and nobody has the staged ones yet. */
@@ -67,7 +67,9 @@ public final class ReplicationWait implements Result.Blocking, ActiveCommand {
         isOver = !consensus.isLeader() || isReached || nowNs >= untilNs || !context.mayBlock();
         pollNs = nowNs + Math.max(MIN_POLL_NS, Math.min(MAX_POLL_NS, (nowNs - startNs) / 4));
         if (!consensus.isLeader()) {
-            context.replies().error(context.node().notLeader());
+            if (!context.forwardActive()) {
+                context.replies().error(context.node().notLeader());
+            }
         } else if (isOver) {
             write(context.replies());
         }

@@ -11,7 +11,10 @@ import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
+import io.quorumlog.command.RemoteClient;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestPart;
+import io.quorumlog.command.RequestState;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import java.util.Objects;
@@ -22,13 +25,25 @@ public final class ReplyStage {
 
     public static Outcome send(
             final Command command, final Route route, final Result result, final CommandContext context) {
-        endBatch(command, result, context);
         final Object value = result.value();
+        if (result.outcome() == Outcome.YIELD && result.changes() > 0) {
+            final RequestState parts = context.request();
+            context.onPart(
+                    new RequestPart(parts.position(), parts.total(), MessageRange.LOWEST, new ReplyPlan(context)));
+        }
+        final boolean isSent = result.outcome() == Outcome.TAKEN
+                && value != null
+                && !(value instanceof Result.Blocking)
+                && sendToOrigin(result, context);
+        endBatch(command, result, context);
         if (result.outcome() != Outcome.TAKEN || value == null) {
             return result.outcome();
         }
         if (result.audit() != null) {
             context.audit(result.audit());
+        }
+        if (isSent) {
+            return Outcome.TAKEN;
         }
         if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Completion completion) {
             context.pending()
@@ -39,6 +54,15 @@ public final class ReplyStage {
             return Outcome.TAKEN;
         }
         return sendOther(route, value, result, context);
+    }
+
+    /** Returns false if the client is this node's own. */
+    static boolean sendToOrigin(final Result result, final CommandContext context) {
+        final RemoteClient remote = context.remote();
+        if (remote != null) {
+            remote.reply(result);
+        }
+        return remote != null;
     }
 
     private static Outcome sendOther(
@@ -62,7 +86,7 @@ public final class ReplyStage {
             result.writeTo(context.replies());
             context.onRefused(value instanceof CommandError ? result.first() : 0, result.second());
         } else if (route == Route.FRESH_READ) {
-            return new FreshReply(context).send(result.toPlan(context));
+            return new FreshReply(context).send(result.toPlan(context), null);
         } else {
             final Result.Reply reply =
                     value instanceof CommandError error ? replies -> replies.error(error.text()) : (Result.Reply) value;
@@ -94,11 +118,14 @@ public final class ReplyStage {
     }
 
     private static Await await(final Result result, final CommandContext context) {
-        final int changes = result.changes() + context.request().changedParts();
+        // A kept request resumes after its committed parts, so only the last one matters.
+        final int changes = context.origin() != null
+                ? Math.min(1, result.changes())
+                : result.changes() + context.request().changedParts();
         if (changes == 0) {
             return Objects.requireNonNullElse(result.await(), Await.READ_BARRIER);
         }
-        return changes == 1 && result.changes() == 1 ? Await.OWN_ENTRY : Await.LAST_OF_SEVERAL_ENTRIES;
+        return changes == 1 && result.changes() > 0 ? Await.OWN_ENTRY : Await.LAST_OF_SEVERAL_ENTRIES;
     }
 
     /** A message reaches a consumer only once its delivery is committed. */

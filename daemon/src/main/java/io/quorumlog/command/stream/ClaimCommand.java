@@ -11,6 +11,7 @@ import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestPart;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.command.reply.MessageList;
@@ -139,6 +140,11 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         key.wrap(request.argumentBytes(1));
         group.wrap(request.argumentBytes(2));
         consumer.wrap(request.argumentBytes(CONSUMER));
+        for (final RequestPart part : context.request().resumed()) {
+            messages = (messages == null ? new ReplyPlan(context) : messages).addAll(part.reply());
+            claim.examined = part.position();
+            claimed = (int) part.count();
+        }
         return result.blocking(this);
     }
 
@@ -186,25 +192,35 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());
-        CommandError limit = end > 0 ? Lookups.tableError(streams, isNew) : null;
+        CommandError limit = end > claim.examined ? Lookups.tableError(streams, isNew) : null;
         limit = limit == null && claim.isForced ? Lookups.pendingError(streams, end - claim.examined) : limit;
         if (limit != null) {
             return result.error(limit);
         }
+        context.expectReply(ReplyPlan.PART_BYTES
+                + ID_BYTES * Math.min(most, end - claim.examined)
+                + streams.tree().maxSnapshotBytes());
         return claim.run(end, most, isAuto)
                 ? endPart(result.changes(claim.hasChanged() ? 1 : 0))
                 : result.changed(false);
     }
 
     private Result endPart(final Result result) {
-        messages = messages == null ? new ReplyPlan(context) : messages;
+        final ReplyPlan part = new ReplyPlan(context);
         claimed += claim.claimed.size();
         if (claim.isJustId) {
-            writeIds(claim.claimed, messages.replies);
+            writeIds(claim.claimed, part.replies);
         } else {
-            MessageList.addTo(messages, streams.snapshot(), claim.claimed);
+            MessageList.addTo(part, streams.snapshot(), claim.claimed);
         }
         final boolean hasMore = claim.examined < claim.candidates.size();
+        result.repeatable(!isAuto && (hasMore || messages != null));
+        if (result.isRepeatable() && claim.hasChanged()) {
+            part.pieces(); // Its text is then shared, not copied.
+            part.compact();
+            context.onPart(new RequestPart(claim.examined, claimed, MessageRange.LOWEST, part));
+        }
+        messages = (messages == null ? new ReplyPlan(context) : messages).addAll(part);
         if (hasMore && !isAuto) {
             return result.outcome(Outcome.YIELD);
         }

@@ -2,6 +2,8 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.reply.ConsumerRows;
+import io.quorumlog.command.reply.GroupLag;
 import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerList;
@@ -9,7 +11,6 @@ import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamTree;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What XINFO says about the selected stream's groups. */
 final class GroupInfo {
-    /** The heap of a lag in a plan. */
-    private static final int LAG_BYTES = 40;
 
     private static final int CONSUMERS_PER_PART = 256;
 
@@ -81,18 +80,9 @@ final class GroupInfo {
                     .putLong(list.pending())
                     .putLong(groups.idleMs(list.seenMs()));
         }
-        final ByteBuffer rows = ByteBuffer.wrap(
-                Arrays.copyOfRange(scratch.array(), scratch.arrayOffset(), scratch.arrayOffset() + scratch.position()));
-        out.add(context -> writeConsumer(rows, context.replies()), ReplyPlan.PART_BYTES + rows.capacity());
-    }
-
-    private static boolean writeConsumer(final ByteBuffer rows, final Replies replies) {
-        final byte[] name = new byte[rows.getShort()];
-        rows.get(name);
-        begin(3, name, replies);
-        replies.field("pending", rows.getLong());
-        replies.field("idle", rows.getLong());
-        return !rows.hasRemaining();
+        new ConsumerRows(Arrays.copyOfRange(
+                        scratch.array(), scratch.arrayOffset(), scratch.arrayOffset() + scratch.position()))
+                .addTo(out);
     }
 
     /** @param most pending messages per group and per consumer */
@@ -126,21 +116,10 @@ final class GroupInfo {
         if (streams.tree().hasAfter(group.lastId())) {
             final boolean isFirst = snapshot == null;
             snapshot = snapshot == null ? streams.snapshot() : snapshot;
-            out.add(
-                    lag(snapshot, group.lastId().ms(), group.lastId().sequence()),
-                    LAG_BYTES + (isFirst ? snapshot.length : 0));
+            new GroupLag(snapshot, isFirst, group.lastId().ms(), group.lastId().sequence()).addTo(out);
         } else {
             replies.integer(0);
         }
-    }
-
-    /** The number of messages after an ID. That may take disk reads, so it is found while the reply is sent. */
-    private static ReplyPlan.Part lag(final byte[] snapshot, final long ms, final long sequence) {
-        return context -> {
-            final StreamTree tree = context.streams().tree(snapshot);
-            context.replies().integer(tree.end() - tree.rankAfter(new StreamId().set(ms, sequence)));
-            return true;
-        };
     }
 
     private int beginPending(final long count, final long most) {

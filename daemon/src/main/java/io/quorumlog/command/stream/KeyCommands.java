@@ -8,6 +8,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
 import io.quorumlog.command.Result;
+import io.quorumlog.command.Route;
 import io.quorumlog.command.WatchedKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
@@ -73,6 +74,17 @@ public final class KeyCommands {
 
     /** WATCH. If it fails, an EXEC that was pipelined after it must not run. */
     public static final class Watch implements Handler {
+        private final Route route;
+
+        public Watch(final CommandContext context) {
+            route = context.forwards() && !context.consensus().isLeader() ? Route.FRESH_READ : Route.LEADER;
+        }
+
+        @Override
+        public Route route(final Request request) {
+            return route;
+        }
+
         @Override
         public Result apply(final Request request, final CommandContext context, final Result result) {
             final WatchedKeys watched = context.transaction().watched();
@@ -80,8 +92,10 @@ public final class KeyCommands {
                 // A stream with a longer name can never exist.
                 if (request.argumentLength(i) <= MessageEntry.MAX_NAME_LENGTH) {
                     Lookups.select(request, i, context.streams());
-                    final String error =
-                            watched.add(request.argumentBytes(i), context.node().ports());
+                    final String error = watched.add(
+                            request.argumentBytes(i),
+                            context.forwards(),
+                            context.node().ports());
                     if (error != null) {
                         watched.onRefused();
                         return result.error(error).atOnce();

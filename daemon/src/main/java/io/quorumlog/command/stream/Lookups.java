@@ -89,6 +89,6 @@ final class Lookups {
             return CommandError.limit("OOM apart from messages, a reply may take " + most / RequestLimits.MIB
                     + " MiB; ask for fewer messages or streams");
         }
-        return context.node().readMemory().fits(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
+        return context.hasRoomForReply(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
     }
 }

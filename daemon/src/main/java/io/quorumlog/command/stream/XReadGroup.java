@@ -6,6 +6,7 @@ import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestPart;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.MessageList;
 import io.quorumlog.command.reply.MessageRange;
@@ -16,7 +17,9 @@ import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -63,10 +66,20 @@ public final class XReadGroup extends StreamsRead {
     private final Prefetcher prefetcher = new Prefetcher();
     private int listed;
     private long wanted;
+    /** Once the table was too full to count a part's deliveries, no later part is counted, so recorded parts have no gaps. */
+    private boolean isUncounted;
+
+    /** What an earlier leader has done. A part's position is that of its source. */
+    private final ArrayDeque<RequestPart> resumed = new ArrayDeque<>(0);
 
     public XReadGroup(final CommandContext context) {
         super(context);
         groups = streams.groups();
+        if (!context.request().resumed().isEmpty()) {
+            context.request().resumed().stream()
+                    .sorted(Comparator.comparingInt(RequestPart::position))
+                    .forEach(resumed::add);
+        }
     }
 
     @Override
@@ -103,9 +116,11 @@ public final class XReadGroup extends StreamsRead {
         final boolean continues = parts != null;
         if (parts == null) {
             final CommandError error = check();
-            if (error != null) {
+            if (error != null && resumed.isEmpty()) {
                 return result.error(error);
             }
+            share = error == null ? share : 0; // An error must not hide what is delivered already.
+
             parts = new ReplyPlan(context);
             position = 0;
             answeredStreams = 0;
@@ -123,7 +138,21 @@ public final class XReadGroup extends StreamsRead {
         if (answeredStreams == 0 && continues && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
             return result.outcome(Outcome.YIELD).changes(changes);
         }
-        return reply(planned, result).changes(changes);
+        return reply(planned, result).changes(changes).repeatable(hasParts());
+    }
+
+    private boolean hasParts() {
+        return sources.size() > 1 || sources.get(0).after() != null;
+    }
+
+    private @Nullable RequestPart nextResumed() {
+        return !resumed.isEmpty() && resumed.getFirst().position() == position ? resumed.remove() : null;
+    }
+
+    private void expectReply(final int bytes) {
+        if (context.remote() != null) {
+            context.expectReply(ReplyPlan.PART_BYTES + bytes + streams.tree().maxSnapshotBytes());
+        }
     }
 
     private Outcome runSlice(final ReplyPlan planned) {
@@ -204,6 +233,11 @@ public final class XReadGroup extends StreamsRead {
     }
 
     private Outcome deliverNew(final Source source, final ReplyPlan planned) {
+        final RequestPart done = nextResumed();
+        if (done != null) {
+            addStream(source.name(), planned).addAll(done.reply());
+            return Outcome.TAKEN;
+        }
         if (!select(source)) {
             return Outcome.TAKEN;
         }
@@ -214,6 +248,7 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.TAKEN;
         }
         final StreamId from = groups.row().lastId().copy();
+        expectReply(source.name().capacity());
         final int delivered = streams.operations().deliver(most, !isNoAck);
         if (delivered == StreamOperations.NOT_ACCEPTED) {
             return most == 0 ? Outcome.TAKEN : Outcome.AFTER_APPENDS_RESUME;
@@ -222,8 +257,12 @@ public final class XReadGroup extends StreamsRead {
         streams.work().addSteps(STEPS_PER_PART);
         if (most > 0) {
             from.increment();
-            new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false)
-                    .addTo(addStream(source.name(), planned));
+            final MessageRange range =
+                    new MessageRange(streams.snapshot(), from, MessageRange.HIGHEST, delivered, false);
+            range.addTo(addStream(source.name(), planned));
+            if (hasParts()) {
+                context.onPart(new RequestPart(position, delivered, from, range.addTo(new ReplyPlan(context))));
+            }
         }
         return Outcome.TAKEN;
     }
@@ -234,7 +273,14 @@ public final class XReadGroup extends StreamsRead {
             history = new ReplyPlan(context);
             lastListed.set(after);
             listed = 0;
-            wanted = exists ? wantedHistory() : 0;
+            isUncounted = false;
+            for (RequestPart done = nextResumed(); done != null; done = nextResumed()) {
+                history.addAll(done.reply());
+                lastListed.set(done.lastId());
+                listed = (int) done.count();
+            }
+            // Messages that are listed already may have been acknowledged since.
+            wanted = Math.min(count > 0 ? count : Long.MAX_VALUE, listed + (exists ? wantedHistory() : 0));
         }
         final ReplyPlan messages = history;
         final Outcome outcome = exists ? listPart(messages) : Outcome.TAKEN;
@@ -253,7 +299,9 @@ public final class XReadGroup extends StreamsRead {
         if (!prefetcher.load(ids, false, streams.tree(), streams.work())) {
             return Outcome.YIELD;
         }
-        final int counted = streams.hasRoom(false) ? ids.size() : 0;
+        isUncounted |= !streams.hasRoom(false);
+        final int counted = isUncounted ? 0 : ids.size();
+        expectReply(counted * IdList.BYTES_PER_ID);
         streams.reader().beginChange();
         final int done =
                 counted > 0 || isSeenDue ? streams.operations().redeliver(ids, counted) : StreamOperations.NOT_ACCEPTED;
@@ -267,7 +315,11 @@ public final class XReadGroup extends StreamsRead {
         listed += ids.size();
         lastListed.set(ids.size() > 0 ? ids.get(ids.size() - 1) : lastListed);
         streams.work().addSteps(STEPS_PER_PART + (long) ids.size());
-        MessageList.addTo(messages, streams.snapshot(), ids);
+        final ReplyPlan part = MessageList.addTo(new ReplyPlan(context), streams.snapshot(), ids);
+        messages.addAll(part);
+        if (counted > 0) {
+            context.onPart(new RequestPart(position, listed, lastListed.copy(), part));
+        }
         return hasMore && listed < wanted ? Outcome.YIELD : Outcome.TAKEN;
     }
 

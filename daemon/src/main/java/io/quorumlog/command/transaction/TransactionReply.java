@@ -59,7 +59,7 @@ final class TransactionReply implements Completion {
     boolean hasMemory(final boolean onlyWrites) {
         final ReadMemory memory = context.node().readMemory();
         return longReply == null
-                || memory.fits(replyBytes)
+                || context.hasRoomForReply(replyBytes)
                 || (onlyWrites && replyBytes <= memory.freeBytes() + RESERVED_BYTES);
     }
 

@@ -16,6 +16,7 @@ import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.RemoteClient;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
@@ -249,8 +250,29 @@ final class TransactionRun implements Transaction.Run {
         if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
             return abort("too many long replies are in progress; try again");
         }
-        batch.propose(() -> BatchAppends.appendReserved(false, context));
+        final RemoteClient remote = context.remote();
+        if (remote != null) {
+            return appendForwarded(remote, hasChanges);
+        }
+        batch.propose(() -> BatchAppends.appendReserved(false, context), 0, () -> {});
         return reply.queue(hasChanges);
+    }
+
+    private Outcome appendForwarded(final RemoteClient remote, final boolean hasChanges) {
+        final Result result = context.node().newResult().plan(replies);
+        batch.propose(() -> {}, loggedReplyBytes(), () -> remote.reply(result.changes(1)));
+        if (!hasChanges) {
+            remote.reply(result);
+        }
+        for (int i = 0; i < messages; i++) {
+            context.node().traffic().countMessage();
+        }
+        return Outcome.TAKEN;
+    }
+
+    /** With the headers of its segments and entries. */
+    private int loggedReplyBytes() {
+        return RemoteClient.SHORT_REPLY_BYTES + replies.bytes() + replies.bytes() / 64;
     }
 
     /** Runs a command, or a part of it. Returns null unless that ends the batch. */
@@ -336,6 +358,10 @@ final class TransactionRun implements Transaction.Run {
         }
         if (isOversized()) {
             return limit("the log entries of a transaction are", batch.maxSize());
+        }
+        // The same limit on every node, although only a forwarded reply is logged.
+        if (batch.batchBytes() + loggedReplyBytes() > PeerLimits.MAX_LARGE_BATCH_BYTES) {
+            return limit("the log entries and replies of a transaction are", PeerLimits.MAX_LARGE_BATCH_BYTES);
         }
         final int maxReplyBytes = context.node().limits().readBytes() / 2;
         if (replies.bytes() > maxReplyBytes) {

@@ -276,6 +276,10 @@ public final class ClientConnections {
         return count;
     }
 
+    public boolean areAllLingering() {
+        return lingering.size() == count;
+    }
+
     /** Counts the clients whose reading is paused for lack of memory or request slots. */
     public int heldBack() {
         int heldBack = 0;

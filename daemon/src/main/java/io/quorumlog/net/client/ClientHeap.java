@@ -37,6 +37,7 @@ public final class ClientHeap {
     private long lastingBytes;
     private long stuckBytes;
     private long unauthenticatedBytes;
+    private int remoteSessions;
 
     /** @param heapBytes the JVM's maximum heap size */
     ClientHeap(final long heapBytes) {
@@ -52,6 +53,13 @@ public final class ClientHeap {
     /** Whether a port with TLS may accept another client, given the number pending in the {@link TlsHandshaker}. */
     public boolean hasRoom(final int pendingHandshakes) {
         return lastingBytes + (long) pendingHandshakes * ENCRYPTED_BYTES < mostBytes / 4 * 3;
+    }
+
+    /** Sets the number of sessions for other members' clients, each of which takes as much as a connection. */
+    public ClientHeap withRemoteSessions(final int count) {
+        lastingBytes += (long) (count - remoteSessions) * PLAIN_BYTES;
+        remoteSessions = count;
+        return this;
     }
 
     Share open(final boolean isEncrypted) {

@@ -196,6 +196,10 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         return output.claim(maxLength);
     }
 
+    long queuedBytes() {
+        return output.queuedBytes();
+    }
+
     void commit(final int length, final long now) {
         output.commit(length);
         if (length > 0) {

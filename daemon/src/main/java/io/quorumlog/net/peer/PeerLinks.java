@@ -195,6 +195,12 @@ public final class PeerLinks implements PeerTransport {
     }
 
     @Override
+    public long queuedBytes(final int member) {
+        final PeerLink link = link(member);
+        return link == null || link.current() == null ? 0 : link.current().queuedBytes();
+    }
+
+    @Override
     public int claimedOffset() {
         return claimed.output.claimedOffset();
     }

@@ -1,6 +1,7 @@
 package io.quorumlog.node.config;
 
 import io.quorumlog.auth.AccessPolicy;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig;
@@ -54,6 +55,7 @@ public record NodeConfig(
         int maxEntryBytes,
         long tableBytes,
         Compaction initialCompaction,
+        ForwardMode forwardMode,
         ReplicaConfig.Retained retained,
         List<String> warnings,
         int maxLevel,

@@ -71,6 +71,11 @@ public enum Setting {
             "off",
             "whether a new cluster reclaims the space of deleted messages: never, when a disk runs low, or always;"
                     + " the command COMPACTION changes it later"),
+    FORWARD(
+            "MODE",
+            "on",
+            "on (forwards stream commands to the leader, and repeats them after a failover), off (answers NOTLEADER) or"
+                    + " as-master (like on, and ROLE, HELLO and INFO say master on every node)"),
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),

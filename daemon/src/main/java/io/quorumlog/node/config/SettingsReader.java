@@ -3,6 +3,7 @@ package io.quorumlog.node.config;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.command.ForwardMode;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.state.Compaction;
@@ -79,6 +80,8 @@ public final class SettingsReader {
                 tableBytes(),
                 List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON)
                         .get(choice(Setting.INITIAL_COMPACTION, "off", "auto", "on")),
+                List.of(ForwardMode.ON, ForwardMode.OFF, ForwardMode.AS_MASTER)
+                        .get(choice(Setting.FORWARD, "on", "off", "as-master")),
                 new ReplicaConfig.Retained(
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),

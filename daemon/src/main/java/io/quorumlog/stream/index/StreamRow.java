@@ -103,9 +103,13 @@ public final class StreamRow {
     }
 
     public static long hash(final Row row) {
+        return hash(row.buffer(), row.keyOffset());
+    }
+
+    public static long hash(final DirectBuffer key, final int offset) {
         long hash = 0;
         for (int i = 1; i <= HASH_LENGTH; i++) {
-            hash = (hash << Byte.SIZE) | Byte.toUnsignedInt(row.buffer().getByte(row.keyOffset() + i));
+            hash = (hash << Byte.SIZE) | Byte.toUnsignedInt(key.getByte(offset + i));
         }
         return hash;
     }

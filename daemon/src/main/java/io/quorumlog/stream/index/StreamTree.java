@@ -37,6 +37,10 @@ public final class StreamTree {
         return Arrays.copyOf(scratch.byteArray(), length);
     }
 
+    public int maxSnapshotBytes() {
+        return (2 + 4 * root.size()) * Varints.MAX_LENGTH;
+    }
+
     public StreamTree restore(final byte[] snapshot) {
         encoded.wrap(snapshot);
         final long trimmed = input.wrap(encoded, 0, snapshot.length).next();

@@ -79,6 +79,15 @@ public final class Manifest {
         return found.get(0);
     }
 
+    public Service service(final String name) {
+        return objects.stream()
+                .filter(Service.class::isInstance)
+                .map(Service.class::cast)
+                .filter(each -> each.getMetadata().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** What runs in each pod. */
     public Container container() {
         final List<Container> containers =

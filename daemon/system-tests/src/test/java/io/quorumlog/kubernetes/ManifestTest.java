@@ -2,6 +2,7 @@ package io.quorumlog.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,7 +53,7 @@ class ManifestTest {
 
     @Test
     void membersFindEachOtherBeforeAnyIsReady() {
-        final Service service = manifest.only(Service.class);
+        final Service service = manifest.service("quorumlog");
 
         assertEquals("None", service.getSpec().getClusterIP());
         assertTrue(service.getSpec().getPublishNotReadyAddresses());
@@ -65,7 +66,7 @@ class ManifestTest {
         final Map<String, String> labels = members.getTemplate().getMetadata().getLabels();
 
         assertEquals(labels, members.getSelector().getMatchLabels());
-        assertEquals(labels, manifest.only(Service.class).getSpec().getSelector());
+        assertEquals(labels, manifest.service("quorumlog").getSpec().getSelector());
         assertEquals(
                 labels,
                 manifest.only(PodDisruptionBudget.class).getSpec().getSelector().getMatchLabels());
@@ -117,7 +118,7 @@ class ManifestTest {
 
         assertEquals(
                 ofContainer,
-                manifest.only(Service.class).getSpec().getPorts().stream()
+                manifest.service("quorumlog").getSpec().getPorts().stream()
                         .collect(Collectors.toMap(ServicePort::getName, ServicePort::getPort)));
         assertEquals(
                 Image.read().environment().get("QUORUMLOG_HTTP"),
@@ -151,5 +152,15 @@ class ManifestTest {
         for (final Pod pod : pods) {
             assertEquals(cluster, pod.environment().get("QUORUMLOG_CLUSTER"));
         }
+    }
+
+    @Test
+    void applicationsHaveOneAddressForTheReadyMembers() {
+        final var service = manifest.service("quorumlog-streams").getSpec();
+        assertNull(service.getClusterIP());
+        assertNull(service.getPublishNotReadyAddresses());
+        assertEquals(members.getTemplate().getMetadata().getLabels(), service.getSelector());
+        assertEquals(
+                6500, manifest.port(service.getPorts().get(0).getTargetPort().getStrVal()));
     }
 }

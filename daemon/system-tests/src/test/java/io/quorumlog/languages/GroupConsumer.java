@@ -3,6 +3,7 @@ package io.quorumlog.languages;
 import io.quorumlog.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * A program that consumes the stream {@code orders} in a group of its own, with its library's stream methods. It prints
@@ -78,8 +79,13 @@ enum GroupConsumer {
                 }
             }
             """),
-    /** The manual has the whole program. */
+    /** It has no loop of its own. */
     SPRING(Library.LETTUCE, "billing", "");
+
+    static final String PYTHON_WITH_URL = """
+        import redis, redis.backoff, redis.retry, time
+        log = redis.from_url("redis://ADDRESS", retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0))
+        """;
 
     final Library library;
     final String group;
@@ -91,11 +97,42 @@ enum GroupConsumer {
         this.loop = loop;
     }
 
-    /** Starts it, connected as the manual says. */
+    /** Starts it with the address of member 1. It neither retries nor reconnects, where the library allows that. */
+    RunningProgram startWithUrl(final ProcessCluster cluster) throws IOException {
+        final String connecting = switch (this) {
+            case REDIS_PY -> PYTHON_WITH_URL;
+            case IOREDIS -> """
+                import { setTimeout } from "node:timers/promises";
+                import { Redis } from "ioredis";
+                const log = new Redis("redis://ADDRESS", { maxRetriesPerRequest: 0, retryStrategy: null });
+                """;
+            case NODE_REDIS -> """
+                import { setTimeout } from "node:timers/promises";
+                import { createClient } from "redis";
+                const log = await createClient({ url: "redis://ADDRESS", socket: { reconnectStrategy: false } }).connect();
+                """;
+            case JEDIS -> """
+                public class WithUrl {
+                    public static void main(String[] args) throws Exception {
+                        var log = new redis.clients.jedis.Jedis(java.net.URI.create("redis://ADDRESS"), 20_000);
+                """;
+            case SPRING -> LanguagesPage.programs("Spring Data Redis", cluster).get(0);
+        };
+        return start(cluster, connecting.replace("ADDRESS", cluster.clientAddress(1)));
+    }
+
+    /** Starts it, connected through Sentinel. */
     RunningProgram start(final ProcessCluster cluster) throws IOException {
-        final String program = this == SPRING
-                ? LanguagesPage.programs("Spring Data Redis", cluster).get(0)
-                : LanguagesPage.connecting(library.program(cluster)) + loop;
-        return library.start(Files.createDirectory(cluster.directory().resolve(group)), program);
+        return start(
+                cluster,
+                this == SPRING
+                        ? LanguagesPage.withPortsOf(
+                                cluster,
+                                Files.readString(Path.of("src/test/resources/languages/SpringWithSentinel.txt")))
+                        : LanguagesPage.connecting(library.program(cluster)));
+    }
+
+    private RunningProgram start(final ProcessCluster cluster, final String connecting) throws IOException {
+        return library.start(Files.createDirectory(cluster.directory().resolve(group)), connecting + loop);
     }
 }

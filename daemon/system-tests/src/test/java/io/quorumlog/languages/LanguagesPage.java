@@ -96,7 +96,7 @@ final class LanguagesPage {
         }
     }
 
-    private static String withPortsOf(final ProcessCluster cluster, final String program) {
+    static String withPortsOf(final ProcessCluster cluster, final String program) {
         // In one pass, because a port such as 16501 contains one of the manual's.
         final String ports = IntStream.range(0, cluster.size())
                 .mapToObj(i -> Integer.toString(FIRST_PORT + i))

@@ -91,7 +91,7 @@ final class GroupComparisonIT {
     }
 
     /** Later versions of Redis also create the consumer in an empty read. */
-    private static void createConsumer(final RawConnection redis, final List<String> read) {
+    static void createConsumer(final RawConnection redis, final List<String> read) {
         final int group = read.indexOf("GROUP") + 1;
         final int firstKey = group + 3 + read.subList(group + 2, read.size()).indexOf("STREAMS");
         for (final String key : read.subList(firstKey, (firstKey + read.size()) / 2)) {
@@ -99,7 +99,7 @@ final class GroupComparisonIT {
         }
     }
 
-    private static String comparable(final String reply) {
+    static String comparable(final String reply) {
         return DELIVERY_TIME
                 .matcher(UNEQUAL_FIELD.matcher(reply).replaceAll("$1"))
                 .replaceAll("$1time");

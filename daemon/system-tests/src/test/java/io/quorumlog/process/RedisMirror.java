@@ -23,6 +23,11 @@ record RedisMirror(RespClient leader, RespClient follower, RespClient redis) imp
     private static final int BATCH = 2_000;
     private static final int MAX_PRINTED = 160;
 
+    /** Sends the writes to the other member, which forwards them if it is the follower. */
+    RedisMirror swapped() {
+        return new RedisMirror(follower, leader, redis);
+    }
+
     /** Returns the common reply. The follower answers reads too, which checks what the leader has replicated. */
     Object compare(final String request) {
         final Object expected = ask(redis, request);

@@ -102,6 +102,7 @@ final class SizeComparisonIT {
             requests.add("XREVRANGE s + - COUNT 1");
         }
         mirror.comparePipeline(requests);
+        mirror.swapped().comparePipeline(requests);
     }
 
     @Test

@@ -31,13 +31,15 @@ final class SizeScenarios {
     /** An upper bound for a command of a transaction in RESP, without its value. */
     private static final int COMMAND_BYTES = 80;
 
-    private final RedisMirror mirror;
+    private final RedisMirror direct;
+    private RedisMirror mirror;
     private final Random random = new Random();
     private int limit;
     private long lastMs;
 
     SizeScenarios(final RedisMirror mirror) {
         this.mirror = mirror;
+        direct = mirror;
     }
 
     /**
@@ -57,6 +59,8 @@ final class SizeScenarios {
         System.out.println("seed " + SEED + " (-Dseed=" + SEED + "): sizes " + sizes);
         mirror.compare("FLUSHALL");
         for (final int size : sizes) {
+            // Every other size goes through the follower. The seed decides whether the limit does.
+            mirror = (sizes.tailSet(size).size() + SEED) % 2 == 0 ? direct.swapped() : direct;
             try {
                 scenario.accept(size);
             } catch (final AssertionError | UncheckedIOException e) {

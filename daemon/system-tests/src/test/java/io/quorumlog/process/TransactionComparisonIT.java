@@ -25,8 +25,7 @@ final class TransactionComparisonIT {
     private static final int MAX_COMMANDS = 25;
 
     /** Their replies depend on a clock or a cursor, or Redis 7.0 lacks them. */
-    private static final Pattern NOT_COMPARABLE =
-            Pattern.compile("(?is)XADD.* \\*( .*)?|P?TTL.*|SCAN.*|XREAD.* \\+( .*)?");
+    static final Pattern NOT_COMPARABLE = Pattern.compile("(?is)XADD.* \\*( .*)?|P?TTL.*|SCAN.*|XREAD.* \\+( .*)?");
 
     @RegisterExtension
     final ProcessCluster cluster = new ProcessCluster(1);
@@ -70,7 +69,7 @@ final class TransactionComparisonIT {
     }
 
     /** Returns the last reply. */
-    private static String compare(final List<String> requests, final RawConnection node, final RawConnection redis) {
+    static String compare(final List<String> requests, final RawConnection node, final RawConnection redis) {
         node.send(requests);
         redis.send(requests);
         String reply = "";

@@ -51,4 +51,8 @@ final class ElectionSafety extends SimulationInvariant {
     private boolean counts(final Vote vote, final ObservedMembership membership) {
         return votes.contains(vote) || !membership.isChanged() && blankVotes.contains(vote);
     }
+
+    long leaderOf(final long term) {
+        return leaders.get(term);
+    }
 }

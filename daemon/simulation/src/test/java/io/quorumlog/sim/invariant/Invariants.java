@@ -1,5 +1,6 @@
 package io.quorumlog.sim.invariant;
 
+import io.quorumlog.codec.peer.ForwardMessage;
 import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.ReadIndexMessage;
@@ -40,17 +41,19 @@ public final class Invariants {
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
     private final ObservedMember[] members;
     private final Memberships memberships;
+    private final ElectionSafety elections;
     private final SimulationInvariant[] rules;
 
     /** @param members the number of nodes, including spares; ids are 1 to this */
     public Invariants(final int members, final List<Integer> founders) {
         memberships = new Memberships(committed, founders);
+        elections = new ElectionSafety(memberships);
         this.members = new ObservedMember[members];
         for (int i = 0; i < members; i++) {
             this.members[i] = new ObservedMember(i + 1);
         }
         rules = new SimulationInvariant[] {
-            new ElectionSafety(memberships),
+            elections,
             new LeaderAppendOnly(),
             new LogMatching(),
             new LeaderCompleteness(committed),
@@ -259,7 +262,9 @@ public final class Invariants {
     }
 
     public void onSend(final int id, final int to, final PeerMessage message) {
-        if (message instanceof ReadIndexMessage || message instanceof MembersMessage) {
+        if (message instanceof ReadIndexMessage
+                || message instanceof ForwardMessage
+                || message instanceof MembersMessage) {
             return; // It has no term, and promises nothing about the sender's disk.
         }
         final ObservedMember member = member(id);
@@ -388,5 +393,10 @@ public final class Invariants {
             }
         }
         return null;
+    }
+
+    /** The member that was elected for a term. */
+    public long leaderOf(final long term) {
+        return elections.leaderOf(term);
     }
 }

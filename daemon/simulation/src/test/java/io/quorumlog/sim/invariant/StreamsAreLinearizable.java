@@ -33,6 +33,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     /** The lowest index of a live message after each committed entry that ends a batch. */
     private final NavigableMap<Long, Long> lowestIndexes = new TreeMap<>(Map.of(0L, Long.MAX_VALUE));
 
+    private final Map<String, Long> terms = new HashMap<>();
+    private boolean explainsChanges = true;
     private int expired;
 
     StreamsAreLinearizable(final CommittedLog committed, final TableIsReplay tables) {
@@ -68,6 +70,16 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         final StreamChange change = new StreamChange(request, now());
         changes.add(change);
         return change;
+    }
+
+    /** For clients that check their streams themselves. */
+    public void allowAnyChange() {
+        explainsChanges = false;
+    }
+
+    /** Of a committed message. */
+    public long termOf(final String value) {
+        return terms.get(value);
     }
 
     public void onChangeRefused(final StreamChange change) {
@@ -122,7 +134,10 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     void onCommitted(final ObservedEntry entry) {
         if (entry.kind() == RecordKind.MESSAGE) {
             final Message message = Message.of(entry);
-            added.put(message.value(), message);
+            if (added.put(message.value(), message) != null) {
+                throw broken(message + " is committed twice");
+            }
+            terms.put(message.value(), entry.term());
             checkNotBoth(message.value());
             final ObservedStream before = stream(now(), message.stream());
             predecessors.put(message.value(), before.lastId());
@@ -134,7 +149,7 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.computeIfPresent(copy.stream(), (name, stream) -> stream.movedTo(copy));
             states.add(next);
-        } else if ((!added.isEmpty() || !changes.isEmpty())
+        } else if ((!added.isEmpty() || !explainsChanges || !changes.isEmpty())
                 && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
             states.add(ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry));
             checkRows(states.get(now() - 1), states.get(now()), entry);
@@ -152,7 +167,7 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> before,
             final Map<String, ObservedStream> after,
             final ObservedEntry entry) {
-        boolean isExplained = before.equals(after);
+        boolean isExplained = !explainsChanges || before.equals(after);
         for (final StreamChange change : changes) {
             final boolean fits = change.fits(before, after, entry.timestampMs());
             change.fitsAnEntry |= fits;

@@ -1,0 +1,5 @@
+/** Forwarding on a client's own node, the origin. Start with {@link io.quorumlog.command.forward.Forwarder}. */
+@NullMarked
+package io.quorumlog.command.forward;
+
+import org.jspecify.annotations.NullMarked;
