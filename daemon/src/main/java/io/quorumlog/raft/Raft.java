@@ -182,7 +182,10 @@ public final class Raft {
 
     /** Reports a keep-alive from a member that may be busy receiving a large message. Safety never depends on it. */
     public void onAlive(final int member) {
-        role.onAlive(members.slotOf(member));
+        final int slot = members.slotOf(member);
+        if (slot != Membership.NO_SLOT) {
+            role.onAlive(slot);
+        }
     }
 
     /**
