@@ -244,4 +244,23 @@ final class ForwardingTest {
         }
         assertStarts("$", follower.ask(message));
     }
+
+    @Test
+    void refusedConnectionRecoversOnceTheUsersFilesAgree() {
+        leader.environment.policy().set(users(Permission.APPEND, "new"));
+        follower.environment.policy().set(users(Permission.APPEND, "old"));
+        assertStarts("+OK -NOAUTH", follower.ask("AUTH app old", "XADD s 1 f v"));
+        follower.environment.policy().set(users(Permission.APPEND, "new"));
+        assertEquals("$3 1-0", follower.ask("XADD s 1 f v"));
+    }
+
+    @Test
+    void refusalByTheNextLeaderDoesNotHideCommittedParts() {
+        leader.ask("XADD s 1 f v");
+        third.environment.policy().set(users(Permission.READ, "other"));
+        follower.client.send("XDEL s 1" + " 9".repeat(5000));
+        cluster.run(10);
+        transfer();
+        assertStarts("-UNCERTAIN a part", follower.ask());
+    }
 }

@@ -127,7 +127,7 @@ public final class Forwarder implements LogListener {
 
     void onBusy(final OriginConnection connection) {
         if (busy++ == 0) {
-            onContact();
+            restartTimer();
         }
         if (connection.session != null && connection.session.isOutdated()) {
             endSession(connection);
@@ -241,7 +241,7 @@ public final class Forwarder implements LogListener {
                     onBarrier(index);
                 }
             } else if (session != null) {
-                onContact();
+                restartTimer();
                 wake(session.connection);
                 if (!session.receive(in, index)) {
                     closeChannel();
@@ -284,6 +284,10 @@ public final class Forwarder implements LogListener {
 
     /** The sessions stay, because the log may still bring their replies. */
     private void closeChannel() {
+        if (channel != NONE) {
+            // Otherwise its blocked consumers would still get messages.
+            transport.send(leader, ForwardMessage.CLOSE, channel, 0);
+        }
         opening = NONE;
         channel = NONE;
         toClose.clear();
@@ -355,7 +359,7 @@ public final class Forwarder implements LogListener {
         return connection.session;
     }
 
-    private void onContact() {
+    private void restartTimer() {
         silentTicks = 0;
         probe = NONE;
         tickNs = consensus.nowNs() + consensus.electionTimeoutNs() / TICKS_PER_TIMEOUT;
@@ -365,7 +369,7 @@ public final class Forwarder implements LogListener {
     private void onTick() {
         tickNs = consensus.nowNs() + consensus.electionTimeoutNs() / TICKS_PER_TIMEOUT;
         if (probe > 0 && consensus.freshRead() >= probe && hasAllMessages()) {
-            onContact();
+            restartTimer();
         }
         if (++silentTicks >= TICKS_PER_TIMEOUT * NodeContext.FAILOVER_TIMEOUTS) {
             giveUp();
@@ -380,9 +384,7 @@ public final class Forwarder implements LogListener {
     }
 
     private void giveUp() {
-        if (channel != NONE) {
-            transport.send(leader, ForwardMessage.CLOSE, channel, 0);
-        }
+        restartTimer();
         closeChannel();
         forEachConnection(OriginConnection::giveUp);
     }

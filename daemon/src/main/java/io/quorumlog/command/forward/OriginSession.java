@@ -1,5 +1,7 @@
 package io.quorumlog.command.forward;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
@@ -17,6 +19,7 @@ final class OriginSession {
     static final long NOT_LOGGED = 0;
 
     private static final int OPTIONS_NOT_SENT = -1;
+    private static final int NOAUTH_START = '-' | 'N' << 8 | 'O' << 16 | 'A' << 24;
     private static final String NO_MEMORY =
             "UNCERTAIN the command has run, but too many long replies are in progress to hold its reply";
 
@@ -29,6 +32,7 @@ final class OriginSession {
     private final int logins;
     private final boolean isResp3;
     private boolean isLoggedIn;
+    private boolean wasRefused;
 
     // The oldest requests, which may be sent now, and how much of them is.
     private int released;
@@ -52,9 +56,11 @@ final class OriginSession {
         isResp3 = context.replies().isResp3();
     }
 
-    /** Whether the client has changed its user or protocol since. */
+    /** Whether the client has changed its user or protocol since, or the users files may now agree. */
     boolean isOutdated() {
-        return logins != context.auth().logins() || isResp3 != context.replies().isResp3();
+        return wasRefused
+                || logins != context.auth().logins()
+                || isResp3 != context.replies().isResp3();
     }
 
     int sentRequests() {
@@ -113,6 +119,8 @@ final class OriginSession {
         }
         switch (in.type()) {
             case Segment.REPLY -> {
+                wasRefused |= in.remaining() > Integer.BYTES
+                        && in.buffer().getInt(in.position(), LITTLE_ENDIAN) == NOAUTH_START;
                 beginReply(index);
                 context.replies().bytes(in.buffer(), in.position(), in.remaining());
             }

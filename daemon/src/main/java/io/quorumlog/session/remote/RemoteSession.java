@@ -66,6 +66,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     private int flags;
     private int unconsumed;
     private int window;
+    private boolean isResumed;
 
     // Its reply.
     private final ExpandableArrayBuffer text = new ExpandableArrayBuffer(0);
@@ -150,6 +151,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
         } else if (is(KeptRequests.LONG_REPLY)) {
             context.request().arrivedAt(arrivedNs);
         }
+        isResumed = !parts.isEmpty();
         if (!parts.isEmpty()) {
             context.request().resume(parts, context.consensus().term());
             parts = new ArrayList<>();
@@ -217,6 +219,14 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
             return false;
         }
         context.allowBlocking();
+        if (isResumed && textLength > 0 && text.getByte(0) == '-') {
+            final String error =
+                    text.getStringWithoutLengthUtf8(1, textLength - 1).strip();
+            textLength = 0;
+            context.replies()
+                    .error("UNCERTAIN a part of the command has taken effect, and the next leader refused the rest: "
+                            + error);
+        }
         if (is(KeptRequests.TRANSACTION)) {
             context.transaction().end();
         }

@@ -87,6 +87,8 @@ final class SentinelIT {
                 RespClient subscriber = subscriber(old);
                 RespClient other = subscriber(6 - old - leader);
                 RespClient person = cluster.client(old)) {
+            // Only a connection that has used the plain log depends on this node's leadership.
+            assertInstanceOf(Long.class, idle.call("LAST"));
             assertEquals("OK", tail.call("TAIL", cluster.figure(old, "last_index") + 1));
             assertEquals("PONG", person.call("PING"));
             final Thread crowd = new Thread(() -> sendCrowd(busy));
