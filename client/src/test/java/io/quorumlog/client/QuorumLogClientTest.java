@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.fake.FakeNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +62,14 @@ class QuorumLogClientTest {
 
     private QuorumLogClient client() {
         return client(TIMEOUT, a.address(), b.address());
+    }
+
+    /** The port stays bound, because a parallel test could get a free one. */
+    private String refusingAddress() throws IOException {
+        Socket socket = new Socket();
+        opened.add(socket);
+        socket.bind(new InetSocketAddress("127.0.0.1", 0));
+        return "127.0.0.1:" + socket.getLocalPort();
     }
 
     private static byte[] bytes(String text) {
@@ -143,10 +153,8 @@ class QuorumLogClientTest {
     }
 
     @Test
-    void callsFailInTimeWhenNobodyListens() {
-        a.close();
-        b.close();
-        QuorumLogClient client = client(Duration.ofMillis(500), a.address(), b.address());
+    void callsFailInTimeWhenNobodyListens() throws IOException {
+        QuorumLogClient client = client(Duration.ofMillis(500), refusingAddress(), refusingAddress());
 
         assertWithin(1000, () -> {
             UnavailableException e = assertThrows(UnavailableException.class, () -> client.append(bytes("x")));
