@@ -70,11 +70,11 @@ final class ForwardingMain implements Callable<Integer> {
         long longestNs = 0;
         try (NodeQuery query = new NodeQuery(cluster.address(cluster.next(leader)))) {
             for (int i = -REQUESTS_AROUND_KILL; i < REQUESTS_AROUND_KILL / 10; i++) {
+                final long startNs = System.nanoTime();
                 if (i == 0) {
                     cluster.kill(leader);
                     longestNs = 0;
                 }
-                final long startNs = System.nanoTime();
                 query.ask(XADD);
                 longestNs = Math.max(longestNs, System.nanoTime() - startNs);
             }
