@@ -44,6 +44,7 @@ public final class CommandContext {
     private boolean isLeaving;
     private boolean wasRedirected;
     private boolean isLibrary;
+    private boolean hasFoundLeader;
 
     private long waitsAgainNs = Long.MIN_VALUE;
 
@@ -407,6 +408,13 @@ public final class CommandContext {
     public void onSent(final Command command) {
         sent.add(command);
         isLibrary |= command.is(CommandFlag.IDENTIFIES_LIBRARY);
+        hasFoundLeader =
+                hasFoundLeader || (sent.contains(Command.STATUS) && consensus().isLeader());
+    }
+
+    /** Whether the client chose this node as the leader by STATUS, like the Java client, which stays until NOTLEADER. */
+    public boolean expectsRedirect() {
+        return hasFoundLeader && !isLibrary;
     }
 
     /** Whether the client is a Redis library, which looks for the leader only after a disconnect. */

@@ -1258,6 +1258,16 @@ class RaftThesisTest {
             assertEquals(RoleKind.LEADER, fixture.role(1));
         }
 
+        @Test
+        void frameOfARemovedMemberIsIgnored() {
+            final CoreFixture fixture = CoreFixture.cluster(3);
+            fixture.elect(1);
+
+            fixture.core(1).onAlive(4);
+
+            assertEquals(RoleKind.LEADER, fixture.role(1));
+        }
+
         /** 6.2 (row 13): with the deaf leader gone, those who hear each other elect another. */
         @Test
         void deafLeaderGivesWayToOneThatHears() {

@@ -85,6 +85,15 @@ final class ForwardingTest {
     }
 
     @Test
+    void consumerOfADroppedChannelGetsNoMessage() {
+        final ReplicaClient consumer = blockedAt(follower, BLOCK);
+        follower.replica.onPeerConnection(leader.id, true);
+        consumer.session.close();
+        cluster.run(5);
+        assertStarts("$3 1-0 *4 :0", leader.ask("XADD s 1 f v", "XPENDING s g"));
+    }
+
+    @Test
     void idlePollsDoNotGrowTheLog() {
         follower.ask("XREADGROUP GROUP g c STREAMS s >");
         final long lastIndex = leader.log.lastIndex();
@@ -124,6 +133,19 @@ final class ForwardingTest {
         assertEquals("$3 2-0", leader.ask("XADD s 2 f v"));
         assertTrue(plain.session.isFinished());
         assertFalse(leader.client.session.isFinished());
+    }
+
+    @Test
+    void clientThatChoseTheLeaderByStatusIsRedirectedAfterItsStartedRequests() {
+        final ReplicaClient library = leader.connect();
+        library.ask("CLIENT SETNAME a", "STATUS");
+        follower.ask("STATUS");
+        leader.ask("STATUS");
+        leader.client.send(BLOCK, "XADD t 9 f v");
+        cluster.run(30);
+        transfer();
+        assertEquals("$3 1-0 $3 1-0", library.ask("XADD s 1 f v") + " " + follower.ask("XADD t 1 f v"));
+        assertStarts(FIRST_MESSAGE + " -NOTLEADER " + third.id, leader.ask());
     }
 
     @Test

@@ -320,7 +320,7 @@ public enum Command {
                         .append(usage)
                         .append(" ".repeat(Math.max(0, HELP_COLUMN - usage.length())))
                         .append(command.spec.help)
-                        .append(command.is(LEADER_ONLY) ? " (leader)" : "");
+                        .append(command.is(LEADER_ONLY) && !command.is(AS_IN_REDIS) ? " (leader)" : "");
             }
         }
         return text.toString();

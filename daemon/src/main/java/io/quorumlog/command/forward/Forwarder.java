@@ -82,7 +82,7 @@ public final class Forwarder implements LogListener {
     /** The stage before admission, for a request that needs the leader. Returns null if it is to run on this node. */
     public @Nullable Outcome admit(
             final Command command, final Request request, final Handler handler, final CommandContext context) {
-        if (usesPlainLog(command, request, context)) {
+        if (usesPlainLog(command, request, context) || mustRedirect(context)) {
             if (context.origin() != null && !context.pending().isEmpty()) {
                 return Outcome.AFTER_EARLIER_REPLIES;
             }
@@ -113,6 +113,13 @@ public final class Forwarder implements LogListener {
                 ? context.isInTransaction() && context.transaction().appends() > 0
                 : !command.is(CommandFlag.AS_IN_REDIS)
                         && command.permission(request.argumentCount()) != Permission.ADMIN;
+    }
+
+    /** Requests that have started still finish through the next leader. */
+    private boolean mustRedirect(final CommandContext context) {
+        return context.expectsRedirect()
+                && !consensus.isLeader()
+                && !(context.origin() instanceof OriginConnection connection && connection.hasCurrent());
     }
 
     private static boolean needsLeader(final CommandContext context) {

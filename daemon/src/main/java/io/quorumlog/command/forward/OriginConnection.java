@@ -101,8 +101,16 @@ final class OriginConnection implements Origin {
         return Outcome.TAKEN;
     }
 
+    boolean hasCurrent() {
+        return hasCurrent;
+    }
+
     private boolean mayPipeline(final boolean isLeader, final boolean isSameTerm) {
-        return forwarded > 0 ? !isLeader && !requests.lastIs(KeptRequests.LONG_REPLY) : taken > 0 && isSameTerm;
+        if (forwarded == 0) {
+            return taken > 0 && isSameTerm;
+        }
+        // An outdated session is replaced only when it is idle.
+        return !isLeader && !requests.lastIs(KeptRequests.LONG_REPLY) && (session == null || !session.isOutdated());
     }
 
     private @Nullable Outcome keep(final Command command, final Request request, final Handler handler) {

@@ -20,6 +20,7 @@ final class OriginSession {
 
     private static final int OPTIONS_NOT_SENT = -1;
     private static final int NOAUTH_START = '-' | 'N' << 8 | 'O' << 16 | 'A' << 24;
+    private static final int NOPERM_START = '-' | 'N' << 8 | 'O' << 16 | 'P' << 24;
     private static final String NO_MEMORY =
             "UNCERTAIN the command has run, but too many long replies are in progress to hold its reply";
 
@@ -119,8 +120,8 @@ final class OriginSession {
         }
         switch (in.type()) {
             case Segment.REPLY -> {
-                wasRefused |= in.remaining() > Integer.BYTES
-                        && in.buffer().getInt(in.position(), LITTLE_ENDIAN) == NOAUTH_START;
+                final int start = in.remaining() > Integer.BYTES ? in.buffer().getInt(in.position(), LITTLE_ENDIAN) : 0;
+                wasRefused |= start == NOAUTH_START || start == NOPERM_START;
                 beginReply(index);
                 context.replies().bytes(in.buffer(), in.position(), in.remaining());
             }
