@@ -736,8 +736,8 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("StreamsAreLinearizable"),
             "stream/Watches.java",
-            "stream.entriesAdded != entriesAdded",
-            "false"),
+            "stream.entriesAdded == entriesAdded",
+            "true"),
     DUPLICATE_THAT_IS_ANSWERED_AT_ONCE(
             "58",
             "a repeated idempotent ID is answered before the first message is committed",
