@@ -236,8 +236,8 @@ final class MetricsIT {
     private static void assertAlertsAreAnswered(final PrometheusServer prometheus) throws IOException {
         Monitoring.alerts().forEach((name, expression) -> {
             // A metric after "unless" would hide the answer before it, so each side must answer by itself.
-            for (final String side : expression.split(" unless (?=quorumlog_)", -1)) {
-                final String asked = side.replaceAll("([<>]=?|==) (?=[0-9])", "$1 bool ");
+            for (final String side : expression.split("\\sunless (?=[(]?quorumlog_)", -1)) {
+                final String asked = side.replaceAll("([<>]=?|[!=]=) (?=[0-9]|quorumlog_)", "$1 bool ");
                 assertTrue(!prometheus.query(asked).isEmpty(), name + ": no answer to " + asked);
             }
         });
