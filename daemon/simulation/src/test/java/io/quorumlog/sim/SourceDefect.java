@@ -966,7 +966,7 @@ enum SourceDefect implements KnownMistake {
     NEW_LEADER_SKIPS_BARRIER(
             "61",
             "a new leader runs requests ahead of those that it has forwarded",
-            WriterPlan.FORWARD_BLOCK + 37,
+            WriterPlan.FORWARD_BLOCK + 201,
             200,
             Set.of("Liveness", "RunsOnceInOrder"),
             "command/forward/OriginConnection.java",
