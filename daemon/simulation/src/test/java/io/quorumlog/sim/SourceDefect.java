@@ -1029,7 +1029,7 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_OVERTAKES(
             "61",
             "a direct reply does not wait for the logged ones before it",
-            WriterPlan.FORWARD_BLOCK + 13,
+            WriterPlan.FORWARD_BLOCK + 403,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1085,7 +1085,7 @@ enum SourceDefect implements KnownMistake {
             "every channel of a member has the same ID",
             WriterPlan.FORWARD_BLOCK,
             200,
-            Set.of("Liveness"),
+            Set.of("Liveness", "RunsOnceInOrder"),
             "command/forward/Forwarder.java",
             "opening = ++lastId;",
             "opening = 1;"),
