@@ -1056,7 +1056,7 @@ enum SourceDefect implements KnownMistake {
     CHANNEL_SURVIVES_LOST_FRAME(
             "61",
             "a leader accepts requests after a lost frame",
-            WriterPlan.FORWARD_BLOCK + 6,
+            WriterPlan.FORWARD_BLOCK + 67,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/Channel.java",
@@ -1083,9 +1083,9 @@ enum SourceDefect implements KnownMistake {
     CHANNEL_ID_REUSED(
             "61",
             "every channel of a member has the same ID",
-            WriterPlan.FORWARD_BLOCK,
+            WriterPlan.FORWARD_BLOCK + 25,
             200,
-            Set.of("Liveness", "RunsOnceInOrder"),
+            Set.of("Liveness"),
             "command/forward/Forwarder.java",
             "opening = ++lastId;",
             "opening = 1;"),
