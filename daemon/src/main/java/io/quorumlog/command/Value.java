@@ -23,7 +23,7 @@ public enum Value implements Completion {
     public void succeed(final PendingReplies slot, final CommandContext context) {
         write(context.replies(), slot.firstDetail(), slot.secondDetail());
         if (this == ADDED_ID) {
-            context.node().traffic().countMessage();
+            context.node().traffic().countMessages(1);
         }
     }
 }

@@ -12,9 +12,9 @@ public final class Traffic {
     }
 
     /** A message of a stream counts as an append too. */
-    public void countMessage() {
-        appends++;
-        messages++;
+    public void countMessages(final int count) {
+        appends += count;
+        messages += count;
     }
 
     public void countRead() {

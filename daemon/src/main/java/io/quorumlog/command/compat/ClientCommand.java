@@ -104,8 +104,7 @@ public final class ClientCommand {
         if (arguments.error() != null) {
             return context.node().newResult().error(arguments.error());
         }
-        final CommandContext blocked = other != null && isVisible(other, context) ? other : null;
-        final boolean isUnblocked = blocked != null && blocked.unblock(fails);
+        final boolean isUnblocked = other != null && isVisible(other, context) && other.unblock(fails);
         return context.node().newResult().integer(isUnblocked ? 1 : 0);
     }
 }

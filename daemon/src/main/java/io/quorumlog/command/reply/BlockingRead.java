@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  * that {@link BlockedReaders} wakes may append.
  *
  * <p>XREAD runs on any member, and blocks only after a committed state has had no messages. XREADGROUP needs the leader.
- * Unless it is forwarded,
- * a leader change ends it. Frameworks may stop a consumer for good after an error, but they reconnect, so a library's connection is closed when
- * another member leads.
+ * Unless it is forwarded, a leader change ends it. Frameworks may stop a consumer for good after an error, but they
+ * reconnect, so a library's connection is closed when another member leads.
  */
 public final class BlockingRead extends FreshReply {
     public static final CommandError NO_MEMORY_FOR_DELIVERY =

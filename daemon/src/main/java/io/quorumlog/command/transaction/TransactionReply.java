@@ -75,9 +75,7 @@ final class TransactionReply implements Completion {
     @Override
     public void succeed(final PendingReplies slot, final CommandContext unused) {
         context.node().traffic().countAppends(appends);
-        for (int i = 0; i < messages; i++) {
-            context.node().traffic().countMessage();
-        }
+        context.node().traffic().countMessages(messages);
         if (longReply != null) {
             longReply.startWriting();
         } else {

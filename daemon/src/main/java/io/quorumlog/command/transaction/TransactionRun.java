@@ -264,9 +264,7 @@ final class TransactionRun implements Transaction.Run {
         if (!hasChanges) {
             remote.reply(result);
         }
-        for (int i = 0; i < messages; i++) {
-            context.node().traffic().countMessage();
-        }
+        context.node().traffic().countMessages(messages);
         return Outcome.TAKEN;
     }
 

@@ -264,7 +264,7 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
             result.writeTo(context.replies());
         }
         if (result.value() == Value.ADDED_ID) {
-            context.node().traffic().countMessage();
+            context.node().traffic().countMessages(1);
         }
         if (result.changes() > 0 && !result.isRepeatable()) {
             log();
