@@ -6,12 +6,12 @@ import io.quorumlog.bench.load.Append;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Three nodes that flush each entry. All clients are the leader's. */
-record ClusterContender(String name, LocalCluster cluster, Append append) implements Contender {
+/** Nodes that flush each entry. All clients are the leader's. */
+public record ClusterContender(String name, LocalCluster cluster, Append append) implements Contender {
     private static final int MEMBERS = 3;
 
-    static ClusterContender launch(final String name, final Path clone) {
-        return launch(name, clone, Append.of(PAYLOAD_BYTES));
+    static ClusterContender launch(final String name, final Path clone, final int members) {
+        return new ClusterContender(name, LocalCluster.launch(clone, members), Append.of(PAYLOAD_BYTES));
     }
 
     static ClusterContender launch(final String name, final Path clone, final Append append) {

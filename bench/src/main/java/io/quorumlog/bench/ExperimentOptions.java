@@ -43,6 +43,9 @@ public final class ExperimentOptions implements AutoCloseable {
     @Option(names = "--against", paramLabel = "CLONE", description = "another built clone of quorumlog to compare with")
     private List<Path> clones = new ArrayList<>();
 
+    @Option(names = "--members", paramLabel = "N", description = "of each cluster; default: ${DEFAULT-VALUE}")
+    private int members = 3;
+
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it.
     private CommandSpec spec;
@@ -62,6 +65,7 @@ public final class ExperimentOptions implements AutoCloseable {
     public List<Contender> launch(final List<String> knownRows) throws IOException {
         Program.check(spec, knownRows.containsAll(rows), "--rows", "must be among " + String.join(", ", knownRows));
         Program.check(spec, rounds > 0, "--rounds", "must be positive");
+        Program.check(spec, members > 0, "--members", "must be positive");
         Program.check(spec, seconds > 0, "--seconds", "must be positive");
         for (final Path clone : clones) {
             Program.check(
@@ -70,11 +74,11 @@ public final class ExperimentOptions implements AutoCloseable {
                     "--against",
                     clone + " has no scripts/node");
         }
-        systems.add(ClusterContender.launch("quorumlog", LocalCluster.root()));
+        systems.add(ClusterContender.launch("quorumlog", LocalCluster.root(), members));
         clones.stream()
                 .map(clone -> clone.toAbsolutePath().normalize())
                 .distinct()
-                .forEach(clone -> systems.add(ClusterContender.launch(clone.toString(), clone)));
+                .forEach(clone -> systems.add(ClusterContender.launch(clone.toString(), clone, members)));
         try {
             if (!redis.equals(NO_REDIS)) {
                 systems.add(new RedisContender(redis));

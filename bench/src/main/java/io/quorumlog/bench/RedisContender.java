@@ -65,6 +65,20 @@ public final class RedisContender implements Contender {
         return Path.of(program).getFileName().toString();
     }
 
+    /** Starts another server as a replica of this one. */
+    public RedisContender newReplica() throws IOException {
+        final RedisContender replica = new RedisContender(program);
+        try (NodeQuery own = new NodeQuery(address);
+                NodeQuery other = new NodeQuery(replica.prepare().address())) {
+            own.ask("CONFIG SET repl-diskless-sync-delay 0");
+            other.ask("REPLICAOF " + address.getAddress().getHostAddress() + " " + address.getPort());
+            return replica;
+        } catch (IOException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
     /** Empties the stream, which Redis keeps in memory. */
     @Override
     public Target prepare() throws IOException {

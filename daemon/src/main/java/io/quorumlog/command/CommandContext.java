@@ -3,6 +3,7 @@ package io.quorumlog.command;
 import io.quorumlog.auth.AuthState;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.writer.Writers;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandContext {
     private final NodeContext node;
     private final Ports ports;
+    private final DiskWait diskWait;
     private final long connectionId;
     private final AuthState auth;
     private final ReplyOutput output;
@@ -55,6 +57,7 @@ public final class CommandContext {
             final ReplyOutput output,
             final int maxPendingReplies) {
         this.node = node;
+        diskWait = new DiskWait(node.reads());
         this.ports = node.ports();
         this.connectionId = connectionId;
         this.auth = auth;
@@ -124,6 +127,11 @@ public final class CommandContext {
             states.put(type, state);
         }
         return type.cast(state);
+    }
+
+    /** Of the current request or active command. */
+    public DiskWait diskWait() {
+        return diskWait;
     }
 
     public RequestState request() {

@@ -1,6 +1,7 @@
 package io.quorumlog.command;
 
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.log.format.DiskReads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,18 @@ public interface Handler {
         return Route.of(request.command());
     }
 
-    /** Brings what {@link #apply} reads from the log into memory. Returns false to continue in the next iteration. */
+    /**
+     * Brings what {@link #apply} reads from the log into memory. Its reads are {@linkplain DiskReads#defer deferred}.
+     *
+     * @return false to continue in the next iteration
+     */
     default boolean prefetch(final Request request, final CommandContext context) {
         return true;
+    }
+
+    /** Starts the reads that it is likely to need, before its transaction holds up all other writes. */
+    default void warmUp(final Request request, final CommandContext context) {
+        prefetch(request, context);
     }
 
     /** Runs the command, and returns {@code result}, filled in. */

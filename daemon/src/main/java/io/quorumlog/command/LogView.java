@@ -2,8 +2,9 @@ package io.quorumlog.command;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.EntryCursor;
+import io.quorumlog.log.format.DiskReads;
 
-/** This member's log, as commands read it. No call blocks or fails. */
+/** This member's log, as commands read it. A call that needs the disk must be {@linkplain DiskReads#defer deferred}. */
 public interface LogView {
     /** Index of the first readable, committed entry with at least this timestamp; otherwise the commit index plus one. */
     long firstIndexAt(long timestampMs);
@@ -24,6 +25,8 @@ public interface LogView {
     long committedClientIndex();
 
     long commitIndex();
+
+    DiskReads reads();
 
     /** Term of the entry at an index from {@link #baseIndex()} to {@link #lastIndex()}. */
     long termAt(long index);

@@ -3,6 +3,7 @@ package io.quorumlog.command;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.Request;
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.status.Traffic;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +15,7 @@ public final class NodeContext {
     public static final int FAILOVER_TIMEOUTS = 10;
 
     private final Ports ports;
+    private final DiskReads reads;
     private final long transferTimeoutNs;
     private final LostTerms lostTerms = new LostTerms();
     private final Result result = new Result();
@@ -42,9 +44,14 @@ public final class NodeContext {
         readMemory = new ReadMemory(limits.readBytes());
         writersMemory = new TransactionMemory(limits.queuedBytes());
         this.ports = ports;
+        reads = ports.log().reads();
         iterationNs = ports.consensus().nowNs();
         this.transferTimeoutNs = transferTimeoutNs;
         blockedReaders = new BlockedReaders(ports);
+    }
+
+    public DiskReads reads() {
+        return reads;
     }
 
     public Ports ports() {

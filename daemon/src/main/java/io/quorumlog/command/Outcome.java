@@ -18,6 +18,8 @@ public enum Outcome {
     AFTER_ELECTION,
     /** Continue in the next iteration, because this one has done enough work. */
     YIELD,
+    /** Retry when the reader threads have loaded what it needs. */
+    AFTER_DISK_READ,
     /** Retry after {@link #POLL_NS}, for something that wakes no session. */
     POLL,
     /** Retry when this node is known to be up to date, or has waited too long for that. */
@@ -38,7 +40,7 @@ public enum Outcome {
                 (consensus.acceptsAppends() && consensus.knowsWhatIsCommitted()) || !consensus.isLeader();
             case AFTER_ELECTION ->
                 consensus.reachableLeaderId() != 0 || consensus.nowNs() >= context.leaderDeadlineNs();
-            case YIELD, POLL -> consensus.nowNs() >= deadlineNs(context);
+            case YIELD, POLL, AFTER_DISK_READ -> consensus.nowNs() >= deadlineNs(context);
             case AFTER_FRESH_READ -> context.isFresh() || consensus.nowNs() >= deadlineNs(context);
         };
     }
@@ -48,6 +50,8 @@ public enum Outcome {
         return switch (this) {
             case AFTER_ELECTION -> context.leaderDeadlineNs();
             case YIELD -> context.request().lastAttemptNs + 1;
+            case AFTER_DISK_READ ->
+                context.diskWait().isWaiting() ? Long.MAX_VALUE : context.request().lastAttemptNs + 1;
             case POLL -> context.request().lastAttemptNs + POLL_NS;
             case AFTER_FRESH_READ -> context.freshDeadlineNs();
             default -> Long.MAX_VALUE;

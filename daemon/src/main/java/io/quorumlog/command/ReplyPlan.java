@@ -2,6 +2,8 @@ package io.quorumlog.command;
 
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.table.WorkBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +33,11 @@ public final class ReplyPlan implements ReplyOutput {
 
         /** Writes one segment for another member, which is no longer than the part's estimated heap. */
         void encode(SegmentWriter out);
+
+        /** Starts the reads for what it writes next, and returns how many lookups that took. */
+        default int lookAhead(final CommandContext context, final int most) {
+            return 0;
+        }
     }
 
     private static final class Text implements Part {
@@ -191,12 +198,30 @@ public final class ReplyPlan implements ReplyOutput {
         endText();
         while (writtenParts < parts.size() && context.output().room() > 0) {
             final Part part = parts.get(writtenParts);
-            writtenParts += part.write(context) ? 1 : 0;
+            try {
+                writtenParts += part.write(context) ? 1 : 0;
+            } catch (ReadPending e) {
+                lookAhead(context);
+                throw e;
+            }
             if (!work.mayRead() && !(part instanceof Text)) {
                 break;
             }
         }
         return writtenParts == parts.size();
+    }
+
+    private void lookAhead(final CommandContext context) {
+        int left = DiskReads.LOOK_AHEAD;
+        for (int i = writtenParts;
+                i < parts.size() && left > 0 && context.node().reads().mayLookAhead();
+                i++) {
+            try {
+                left -= Math.max(1, parts.get(i).lookAhead(context, left));
+            } catch (ReadPending e) {
+                left--;
+            }
+        }
     }
 
     @Override

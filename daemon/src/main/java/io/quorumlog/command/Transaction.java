@@ -1,5 +1,6 @@
 package io.quorumlog.command;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
 import java.util.ArrayList;
@@ -55,6 +56,11 @@ public final class Transaction {
     private int payloadBytes;
     private int commands;
     private int commandBytes;
+    private boolean mayReadLog;
+
+    /** How many commands have had their {@link Handler#warmUp}. */
+    public int warmedUp;
+
     private boolean hasLongReply;
 
     private long condition;
@@ -84,6 +90,8 @@ public final class Transaction {
         payloadBytes = 0;
         commands = 0;
         commandBytes = 0;
+        mayReadLog = false;
+        warmedUp = 0;
         hasLongReply = false;
 
         condition = UNCONDITIONAL;
@@ -151,7 +159,12 @@ public final class Transaction {
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
         request.encode(buffer, at + HEADER_LENGTH);
-        hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
+        final Command command = request.command();
+        hasLongReply |= command.is(CommandFlag.LONG_REPLY);
+        mayReadLog |= hasLongReply
+                || command == Command.XDEL
+                || command == Command.XTRIM
+                || (command == Command.XADD && (Keyword.MINID.isAt(request, 2) || Keyword.MINID.isAt(request, 3)));
         commands++;
         commandBytes += length;
         return true;
@@ -232,6 +245,10 @@ public final class Transaction {
 
     public int commandBytes() {
         return commandBytes;
+    }
+
+    public boolean mayReadLog() {
+        return mayReadLog;
     }
 
     public boolean hasLongReply() {

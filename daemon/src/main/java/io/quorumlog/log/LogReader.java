@@ -6,6 +6,8 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.state.FileStateRecord;
 import org.agrona.MutableDirectBuffer;
@@ -26,8 +28,10 @@ public final class LogReader {
     private static final int PASSED_ENTRY_BYTES = 64 * 1024;
 
     private static final int MAX_WALKED_ENTRIES = 16;
+    private static final int TOUCHED_BYTES = 16 * 1024;
 
     private final RecordStream stream;
+    private final DiskReads reads;
     private final LogState state;
     private final EntryIndex entries;
     private final Crc32c crc = new Crc32c();
@@ -46,6 +50,7 @@ public final class LogReader {
 
     LogReader(final RecordStream stream, final LogState state) {
         this.stream = stream;
+        reads = stream.reads();
         this.state = state;
         entries = state.entries();
         clients = new ClientEntrySearch(state, this);
@@ -90,10 +95,9 @@ public final class LogReader {
         int beforeBatch = copied;
         boolean isInBatch = false;
         while ((copied < maxBytes || isInBatch) && cursor.index() <= limit) {
-            final long position = locate(cursor);
-            stream.wrap(position, record);
+            final long position = wrapNext(cursor, beforeBatch > 0);
             final int length = record.capacity();
-            if (beforeBatch > 0 && copied + length > maxBytes) {
+            if (beforeBatch > 0 && (position == RecordStream.NONE || copied + length > maxBytes)) {
                 if (isInBatch) {
                     cursor.seek(batchStart);
                     copied = beforeBatch;
@@ -128,6 +132,20 @@ public final class LogReader {
         return cursor.index() - 1;
     }
 
+    /** Returns {@link RecordStream#NONE} if the entry needs the disk, and the copy may end before it. */
+    private long wrapNext(final EntryCursor cursor, final boolean mayEnd) {
+        try {
+            final long position = locate(cursor);
+            stream.wrap(position, record);
+            return position;
+        } catch (ReadPending e) {
+            if (mayEnd) {
+                return RecordStream.NONE;
+            }
+            throw e;
+        }
+    }
+
     /**
      * Copies the {@code FILE_STATE} of the log's first file. This is the snapshot sent to a member whose log ends
      * before that file.
@@ -154,6 +172,11 @@ public final class LogReader {
         return snapshot.wrap(record);
     }
 
+    /** Reads what {@link #copySnapshot} needs. */
+    public void loadSnapshot() {
+        snapshot();
+    }
+
     ClientEntrySearch clients() {
         return clients;
     }
@@ -166,6 +189,25 @@ public final class LogReader {
     public int recordLength(final long index) {
         stream.wrapHeader(locate(copyCursor(index)), record);
         return record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN);
+    }
+
+    public DiskReads reads() {
+        return reads;
+    }
+
+    /** To be called once per iteration, before anything is read. */
+    public void collectReads() {
+        stream.collectReads();
+    }
+
+    /** Starts to load an entry, or the start of a large one, and moves the cursor past it. */
+    public void touch(final EntryCursor cursor) {
+        final long position = locate(cursor);
+        stream.wrapHeader(position, record);
+        if (record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN) <= TOUCHED_BYTES) {
+            stream.wrap(position, record);
+        }
+        cursor.advance(entries.generation(), position);
     }
 
     /** See {@link RecordStream#diskReads}. */

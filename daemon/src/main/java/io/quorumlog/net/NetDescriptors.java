@@ -18,6 +18,11 @@ record NetDescriptors(int clients, int unidentifiedPeers) {
     /** Reserved for open log files, directories being flushed, DNS lookups, and files that the JVM reads. */
     private static final int FILES = 48;
 
+    // Above a small limit, a share of the descriptors keeps more log files open for readers.
+    private static final int SMALL_LIMIT = 1024;
+    private static final int FILES_SHARE = 64;
+    private static final int MAX_FURTHER_FILES = 2048;
+
     /** Reserved for the HTTP port and its connections. */
     private static final int HTTP = 1 + HttpPort.MAX_CONNECTIONS;
 
@@ -41,7 +46,11 @@ record NetDescriptors(int clients, int unidentifiedPeers) {
     }
 
     static NetDescriptors of(final int peers, final long allowed, final long open) throws IOException {
-        final long others = open + FILES + HTTP + (long) PER_PEER * peers;
+        final long others = open
+                + FILES
+                + Math.min(MAX_FURTHER_FILES, Math.max(0, allowed - SMALL_LIMIT) / FILES_SHARE)
+                + HTTP
+                + (long) PER_PEER * peers;
         final long free = allowed - others;
         final long unidentified =
                 Math.min(NetLimits.MAX_UNIDENTIFIED_PEERS, free / UNIDENTIFIED_PEERS_SHARE / PER_UNIDENTIFIED_PEER);

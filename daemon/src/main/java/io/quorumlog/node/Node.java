@@ -247,6 +247,7 @@ final class Node {
                 () -> onFlushFailure(opened.diskFull()),
                 this::onRemoved);
 
+        opened.records().onReadDone(events::wakeUp);
         flushThread.start();
         if (!beginLoop(events)) {
             return;

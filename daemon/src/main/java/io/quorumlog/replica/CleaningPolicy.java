@@ -1,6 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
@@ -34,6 +35,9 @@ final class CleaningPolicy {
     private final Cleaner cleaner;
     private final Retention retention;
     private final MemberCapacity capacity;
+    private final DiskWait samplesRead;
+    private final Runnable updateSamples = this::updateSamples;
+    private boolean areSamplesCurrent;
     private long recheckedNs;
     private long firstPlain;
     private long stepEnd;
@@ -56,6 +60,7 @@ final class CleaningPolicy {
             final long nowNs) {
         this.raft = raft;
         this.log = log;
+        samplesRead = new DiskWait(log.reader().reads());
         this.streams = streams;
         this.samples = samples;
         this.cleaner = cleaner;
@@ -71,10 +76,13 @@ final class CleaningPolicy {
         if (!cleaner.isRunning()) {
             return;
         }
-        cleaner.onIteration(nowNs);
         activeNs = nowNs;
-        if (capacity.room(DiskUse.COPIES) < 0 && cleaner.writtenBytes() >= fullDiskBytes) {
-            cleaner.stop();
+        try {
+            cleaner.onIteration(nowNs);
+        } finally {
+            if (capacity.room(DiskUse.COPIES) < 0 && cleaner.writtenBytes() >= fullDiskBytes) {
+                cleaner.stop();
+            }
         }
     }
 
@@ -85,13 +93,19 @@ final class CleaningPolicy {
 
     /** Whether the estimate has work left, and space is needed soon. */
     boolean isBehind() {
-        return isBehind;
+        return (isBehind && !samplesRead.isWaiting()) || samplesRead.isDue();
+    }
+
+    private void updateSamples() {
+        areSamplesCurrent = false;
+        areSamplesCurrent = samples.update(raft.commitIndex());
     }
 
     /** Updates the estimate, and starts the next step if one is due. */
     void plan(final long nowNs) {
         isBehind = false;
         if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
+            samplesRead.cancel();
             return;
         }
         if (nowNs - recheckedNs
@@ -99,8 +113,8 @@ final class CleaningPolicy {
             recheckedNs = nowNs;
             samples.recheck();
         }
-        isBehind =
-                !samples.update(raft.commitIndex()) && capacity.lowMember() != null && raft.role() == RoleKind.LEADER;
+        samplesRead.run(updateSamples);
+        isBehind = !areSamplesCurrent && capacity.lowMember() != null && raft.role() == RoleKind.LEADER;
         if (isStepOpen && !cleaner.isRunning() && (log.releasedBefore() >= stepEnd || nowNs - activeNs >= RETRY_NS)) {
             isStepOpen = false;
             nextErasureNs = isErasing

@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
@@ -26,6 +27,12 @@ final class DiskAdmission {
     private final CleaningPolicy cleaning;
     private final MemberCapacity capacity;
     private final Consumer<String> warnings;
+    private final DiskWait disk;
+
+    // The last advice, which stands while the next one waits for the disk.
+    private String knownCommand = "";
+    private boolean hasPlain;
+
     private long allHadRoomNs;
     private long majorityHadRoomNs;
     private long nextWarningNs;
@@ -41,6 +48,7 @@ final class DiskAdmission {
             final Consumer<String> warnings,
             final long nowNs) {
         this.log = log;
+        disk = new DiskWait(log.reader().reads());
         this.samples = samples;
         this.cleaning = cleaning;
         this.capacity = capacity;
@@ -60,6 +68,9 @@ final class DiskAdmission {
                     "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");
         }
         final Capacity low = capacity.lowMember();
+        if (low != null) {
+            command(); // So that the first error has it.
+        }
         if (low != null && nowNs >= nextWarningNs && isSpaceHeld()) {
             nextWarningNs = nowNs + WARNING_PAUSE_NS;
             warnings.accept("the disk of member " + low.member + " is running low, and " + samples.garbageBytes()
@@ -142,8 +153,13 @@ final class DiskAdmission {
 
     /** Empty if no command is needed. */
     private String command() {
+        disk.run(() -> knownCommand = findCommand());
+        return knownCommand;
+    }
+
+    private String findCommand() {
         final long end = advisedEnd();
-        final boolean hasPlain = cleaning.firstPlain() < end;
+        hasPlain = cleaning.firstPlain() < end;
         final boolean isOff = log.compaction() == Compaction.OFF;
         if (needsForcedCleaning() || (isOff && (hasPlain || log.level() < Level.VERSION_0_4))) {
             return "TRIM " + end;
@@ -158,7 +174,7 @@ final class DiskAdmission {
             return "";
         }
         return "send " + command + " to release the space; that "
-                + (cleaning.firstPlain() < advisedEnd() ? "deletes the plain entries below that index, and " : "")
+                + (hasPlain ? "deletes the plain entries below that index, and " : "")
                 + "shortens the history of READ ... ALL";
     }
 }

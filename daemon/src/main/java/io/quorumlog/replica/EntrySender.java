@@ -6,7 +6,9 @@ import io.quorumlog.codec.peer.MessageKind;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.LogReader;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.membership.PerMember;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.NullMarked;
@@ -15,7 +17,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class EntrySender {
     /** The batch that a member has been sent in part. */
-    private static final class Transfer {
+    private final class Transfer {
+        final DiskWait disk = new DiskWait(reader.reads());
         long term;
         long firstIndex;
         long nextIndex;
@@ -63,11 +66,19 @@ final class EntrySender {
             transfer.firstIndex = firstIndex;
             transfer.nextIndex = firstIndex;
         }
-        do {
-            if (!sendFrame(to, message, transfer, lastIndex, maxBytes)) {
-                return firstIndex - 1;
-            }
-        } while (reader.isCopyPartial());
+        final boolean wasDeferring = reader.reads().defer(true);
+        try {
+            do {
+                if (transfer.disk.isWaiting() || !sendFrame(to, message, transfer, lastIndex, maxBytes)) {
+                    return firstIndex - 1;
+                }
+            } while (reader.isCopyPartial());
+        } catch (ReadPending e) {
+            transfer.disk.onPending();
+            return firstIndex - 1;
+        } finally {
+            reader.reads().defer(wasDeferring);
+        }
         transfer.firstIndex = 0;
         return transfer.nextIndex - 1;
     }

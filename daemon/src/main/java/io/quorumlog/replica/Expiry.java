@@ -110,24 +110,25 @@ final class Expiry {
             }
             return 0;
         }
+        final long unexpired = log.nextReadableIndex(low + 1);
         cancelSearch();
-        return log.nextReadableIndex(low + 1);
+        return unexpired;
     }
 
     private boolean beginSearch(final long retainMs, final long commitIndex, final long nowNs) {
         if (nowNs < nextRoundNs) {
             return false;
         }
+        final long oldest = oldestToExpire(commitIndex);
+        if (oldest <= commitIndex && oldest != oldestIndex) {
+            oldestMs = log.reader().timestampMs(oldest);
+            oldestIndex = oldest;
+        }
         final long roundMs = Math.max(1, Math.min(LONGEST_ROUND_MS, retainMs / LEAST_ROUNDS));
         nextRoundNs = nowNs + TimeUnit.MILLISECONDS.toNanos(roundMs);
         hasBacklog = false;
-        final long oldest = oldestToExpire(commitIndex);
         if (oldest > commitIndex) {
             return false;
-        }
-        if (oldest != oldestIndex) {
-            oldestMs = log.reader().timestampMs(oldest);
-            oldestIndex = oldest;
         }
         // Skipping the time before the oldest entry expires nothing.
         clockMs = Math.max(clockMs, Math.min(wallMs, oldestMs));

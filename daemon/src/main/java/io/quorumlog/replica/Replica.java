@@ -14,6 +14,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.Admin;
 import io.quorumlog.command.Ports;
 import io.quorumlog.command.RequestLimits;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.MembershipChanges;
@@ -40,10 +41,12 @@ import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Checkpointer;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.ReadingTask;
 import io.quorumlog.table.ReplicatedTable;
 import io.quorumlog.writer.Writers;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -235,14 +238,18 @@ public final class Replica implements ReplicaPort {
         final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
         measures = new ReplicaMetrics(config, raft, lags);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
+        final Function<BackgroundTask, ReadingTask> reading =
+                task -> new ReadingTask(task, log.reader().reads(), proposer);
         tasks = List.of(
                 new IdmpSweeper(raft, table, proposer, streams),
-                new GroupPruner(raft, table.rows(), streams, surroundings::onGroupPruned),
+                reading.apply(new GroupPruner(raft, table.rows(), streams, surroundings::onGroupPruned)),
                 new SpaceReclaimer(
                         raft,
                         sessions,
                         streams::nowMs,
-                        sweeper,
+                        reading.apply(sweeper),
+                        reading.apply(cleaning::onIteration),
+                        reading.apply(cleaning::plan),
                         cleaner,
                         cleaning,
                         disks,
@@ -251,7 +258,7 @@ public final class Replica implements ReplicaPort {
                         retention,
                         trimmedFiles,
                         warnings),
-                lags,
+                reading.apply(lags),
                 now -> levels.onIteration(raft, retention, now),
                 membershipChanges::onIteration);
         followMembership();
@@ -281,6 +288,7 @@ public final class Replica implements ReplicaPort {
         proposer.endBatch();
         nowNs = now;
 
+        log.reader().collectReads();
         raft.time(now, wallClockMs);
         consensus.time(now);
         sessions.node().onIteration();
@@ -499,7 +507,7 @@ public final class Replica implements ReplicaPort {
         for (int i = 0; i < tasks.size() && !proposer.staged().isOpen(); i++) {
             deadlineNs = Math.min(deadlineNs, tasks.get(i).deadlineNs(nowNs));
         }
-        return table.isLoading() ? nowNs : Math.min(deadlineNs, forwarding.deadlineNs(nowNs));
+        return table.isBusy() ? nowNs : Math.min(deadlineNs, forwarding.deadlineNs(nowNs));
     }
 
     // What the driver asks.
@@ -631,7 +639,7 @@ public final class Replica implements ReplicaPort {
 
     /** Hands leadership to the most up-to-date follower, if this member leads and has one. */
     public void beginShutdown() {
-        trims.onIteration(raft.leaderId(), nowNs);
+        new DiskWait(log.reader().reads()).run(() -> trims.onIteration(raft.leaderId(), nowNs));
         trims.flush();
         final int successor = raft.mostUpToDateFollower();
         shutdownDeadlineNs = nowNs;

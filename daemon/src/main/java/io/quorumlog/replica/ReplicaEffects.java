@@ -6,6 +6,7 @@ import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteReply;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.raft.RoleKind;
@@ -23,6 +24,7 @@ final class ReplicaEffects implements RaftEffects {
     private final int maxEntriesBytes;
 
     private final EntrySender entries;
+    private final DiskWait snapshotRead;
     private final MemberCapacity capacity;
     private final StartLog begin = new StartLog();
 
@@ -37,6 +39,7 @@ final class ReplicaEffects implements RaftEffects {
             final EntrySender entries,
             final PeerLimits limits) {
         this.log = log;
+        snapshotRead = new DiskWait(log.reader().reads());
         this.transport = transport;
         this.surroundings = surroundings;
         this.events = events;
@@ -82,6 +85,9 @@ final class ReplicaEffects implements RaftEffects {
 
     @Override
     public boolean sendSnapshot(final int to, final StartLog message) {
+        if (!snapshotRead.run(log.reader()::loadSnapshot)) {
+            return false;
+        }
         final MutableDirectBuffer target = transport.claim(to, StartLog.LENGTH + maxEntriesBytes);
         if (target == null || levels.speaks(to) < log.level()) {
             return false;

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.command.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.raft.Raft;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,6 +44,11 @@ record ReplicaLogView(ReplicaLog log, Raft raft) implements LogView {
     @Override
     public long commitIndex() {
         return raft.commitIndex();
+    }
+
+    @Override
+    public DiskReads reads() {
+        return log.reader().reads();
     }
 
     @Override

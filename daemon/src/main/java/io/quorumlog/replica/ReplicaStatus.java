@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.command.Consensus;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
@@ -159,7 +160,7 @@ final class ReplicaStatus {
                         agreed.bytes(),
                         agreed.ms(),
                         retention.disks().isUnreachable(agreed.freeBytes()) ? 0 : agreed.freeBytes()),
-                log.hasTrimmedEntries() || disk.isDeleting(),
+                mayHaveTrimmedEntries() || disk.isDeleting(),
                 disk.freeBytes(),
                 keptFor(nowNs));
     }
@@ -225,5 +226,12 @@ final class ReplicaStatus {
 
     private static long millisSince(final long thenNs, final long nowNs) {
         return thenNs == Raft.NEVER ? NodeStatus.NEVER : TimeUnit.NANOSECONDS.toMillis(nowNs - thenNs);
+    }
+
+    /** True while the answer waits for the disk. */
+    private boolean mayHaveTrimmedEntries() {
+        final boolean[] has = {true};
+        new DiskWait(log.reader().reads()).run(() -> has[0] = log.hasTrimmedEntries());
+        return has[0];
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
@@ -37,6 +38,7 @@ final class Retention {
 
     private final ReplicaConfig config;
     private final ReplicaLog log;
+    private final DiskWait disk;
     private final ReplicaEnvironment surroundings;
     private final PeerSettings peers;
     private final DiskPressure disks;
@@ -66,6 +68,7 @@ final class Retention {
             final long nowNs) {
         this.config = config;
         this.log = log;
+        disk = new DiskWait(log.reader().reads());
         this.surroundings = surroundings;
         this.peers = peers;
         this.history = history;
@@ -147,12 +150,12 @@ final class Retention {
      */
     boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
         disks.knownLimits(peers.mostGenerous());
-        if (nowNs < nextCheckNs) {
+        if (nowNs < nextCheckNs && !disk.isDue()) {
             return false;
         }
         nextCheckNs = nowNs + EVERY_NS;
         expiry.onTime(nowNs, wallMs);
-        history.onIteration(raft.leaderId(), nowNs);
+
         if (raft.role() != RoleKind.LEADER) {
             disks.forgetReports();
             expiry.cancelSearch();
@@ -162,12 +165,17 @@ final class Retention {
 
         if (log.level() >= Level.RETENTION) {
             prepareFiles(wallMs);
-            if (raft.role() == RoleKind.LEADER) {
-                applyLimits(raft, nowNs);
-                cleanUp(raft, nowNs);
-            }
         }
+        disk.run(() -> trimIfDue(raft, nowNs));
         return true;
+    }
+
+    private void trimIfDue(final Raft raft, final long nowNs) {
+        history.onIteration(raft.leaderId(), nowNs);
+        if (log.level() >= Level.RETENTION && raft.role() == RoleKind.LEADER) {
+            applyLimits(raft, nowNs);
+            cleanUp(raft, nowNs);
+        }
     }
 
     private void updateLimits(final long nowNs) {

@@ -3,9 +3,9 @@ package io.quorumlog.replica;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.stream.cleaner.Cleaner;
-import io.quorumlog.stream.cleaner.StreamSweeper;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Checkpointer;
+import io.quorumlog.table.ReadingTask;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,7 +15,9 @@ record SpaceReclaimer(
         Raft raft,
         Sessions sessions,
         LongSupplier wallMs,
-        StreamSweeper sweeper,
+        ReadingTask sweeper,
+        ReadingTask moving,
+        ReadingTask planning,
         Cleaner cleaner,
         CleaningPolicy cleaning,
         DiskAdmission admission,
@@ -28,25 +30,28 @@ record SpaceReclaimer(
     @Override
     public void onIteration(final long nowNs) {
         sweeper.onIteration(nowNs);
-        cleaning.onIteration(nowNs);
+        moving.onIteration(nowNs);
         checkpointer.onIteration(nowNs);
         if (retention.onIteration(raft, nowNs, wallMs.getAsLong())) {
             trimmedFiles.onIteration(raft, sessions, capacity, nowNs);
             warnings.onIteration(nowNs);
-            cleaning.plan(nowNs);
+            planning.onIteration(nowNs);
             admission.onCheck(nowNs);
             if (retention.disks().isAnyNearlyFull() || (capacity.hasStreams() && capacity.lowMember() != null)) {
                 checkpointer.hurry();
             }
-        } else if (cleaning.isBehind()) {
-            cleaning.plan(nowNs);
+        } else if (cleaning.isBehind() || planning.isDue()) {
+            planning.onIteration(nowNs);
         }
     }
 
     @Override
     public long deadlineNs(final long nowNs) {
-        return sweeper.isBusy() || cleaner.isBusy() || cleaning.isBehind() || checkpointer.isBusy()
+        return (cleaner.isBusy() && !moving.isWaiting())
+                        || (cleaning.isBehind() && !planning.isWaiting())
+                        || planning.isDue()
+                        || checkpointer.isBusy()
                 ? nowNs
-                : retention.deadlineNs();
+                : Math.min(sweeper.deadlineNs(nowNs), retention.deadlineNs());
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.NodeContext;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Prefetch;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.Subcommands;
@@ -126,8 +127,9 @@ final class CommandDispatcher {
             }
             return refusal;
         }
-        if (!handler.prefetch(request, context)) {
-            return Outcome.YIELD;
+        final Outcome prefetched = Prefetch.run(handler, request, context);
+        if (prefetched != Outcome.TAKEN) {
+            return prefetched;
         }
         final Result result = handler.apply(request, context, context.node().newResult());
         return route == Route.FRESH_READ && RepeatedRead.isNeeded(command, result, context)

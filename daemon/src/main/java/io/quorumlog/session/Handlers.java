@@ -129,8 +129,8 @@ final class Handlers {
             case MULTI -> (TransactionControl) (request, context) -> TransactionCommands.multi(context);
             case DISCARD -> (TransactionControl) (request, context) -> TransactionCommands.discard(context);
             case WRITERS -> WriterCommands::list;
-            case STATUS -> StatusCommands::status;
-            case INFO -> StatusCommands::info;
+            case STATUS -> StatusCommands.withLog(StatusCommands::status);
+            case INFO -> StatusCommands.withLog(StatusCommands::info);
             case LEADER -> StatusCommands::leader;
             case MEMBERS -> StatusCommands::members;
             case HELP -> StatusCommands::help;

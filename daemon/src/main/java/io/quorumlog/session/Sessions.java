@@ -53,6 +53,7 @@ public final class Sessions {
     private boolean seenAcceptsAppends;
     private boolean seenTransferring;
     private long seenEvent;
+    private long seenDiskRead;
 
     /** @param settings the same for all sessions */
     public Sessions(final Ports ports, final SessionSettings settings) {
@@ -307,7 +308,9 @@ public final class Sessions {
                 || freshRead != seenFreshRead
                 || acceptsAppends != seenAcceptsAppends
                 || transferring != seenTransferring
-                || event != seenEvent;
+                || event != seenEvent
+                || node.reads().finished() != seenDiskRead;
+        seenDiskRead = node.reads().finished();
         if (seenRole == RoleKind.LEADER && (role != RoleKind.LEADER || term != seenTerm)) {
             node.lostTerms().sinceNs(seenTerm, ports.consensus().nowNs());
         }

@@ -2,12 +2,15 @@ package io.quorumlog.store;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.store.os.IoErrors;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -22,6 +25,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Event-loop thread only, except for {@link #write}, {@link #writtenPosition} and {@link #prepare}.
  */
 public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
+    private static final long MEMORY_BYTES =
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    private static final long LARGE_MEMORY_BYTES = 1L << 30;
+
     private final Path directory;
     private final LogSpace space;
     private final FlushMarker flushMarker;
@@ -53,7 +60,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         this.flushMarker = flushMarker;
         this.watch = watch;
         this.currentFile = currentFile;
-        closedFiles = new ClosedFiles(directory);
+        closedFiles = new ClosedFiles(directory, (MEMORY_BYTES >= LARGE_MEMORY_BYTES ? 16 : 4) * StoreLayout.MIB);
         writeBuffer = new WriteBuffer();
         buffer = writeBuffer.buffer();
         FileAppender opened = null;
@@ -62,7 +69,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             appender = opened;
             onFileBegun(0);
         } catch (final Throwable t) {
-            CloseHelper.quietCloseAll(opened, writeBuffer);
+            CloseHelper.quietCloseAll(opened, writeBuffer, closedFiles);
             throw t instanceof StorageException
                     ? (StorageException) t
                     : new StorageException(
@@ -74,6 +81,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
 
     private void onFileBegun(final long oldEnd) {
         watch.watch(currentFile);
+        closedFiles.open(currentFile);
         space.onFileBegun(currentFile, writeBuffer.end(), oldEnd);
     }
 
@@ -93,10 +101,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         final int offset = document + StoreFormat.DOCUMENT_HEADER_LENGTH;
         final int newEnd = (int) StoreFormat.align(offset + length);
         space.require(newEnd);
-        if (writeBuffer.release()) {
-            // More of this file must now be read from disk, so cached reads of it may be incomplete.
-            closedFiles.forget(currentFile);
-        }
+        writeBuffer.release();
         buffer.putInt(newEnd - Integer.BYTES, 0); // clears the bytes between the record and its aligned end
         buffer.putInt(document, length, LITTLE_ENDIAN);
         buffer.putBytes(offset, header, headerOffset, headerLength);
@@ -123,9 +128,12 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         return appender.storedPosition();
     }
 
-    /** Creates the limiter with which the flush thread keeps only the newest records in the page cache. */
+    /** Creates the flush thread's limit on the page cache. It rises to a quarter of the memory once readers need the disk. */
     public PageCacheLimiter newPageCacheLimiter() {
-        return new PageCacheLimiter(directory, currentFile, PageCacheLimiter.KEPT_BYTES);
+        return new PageCacheLimiter(
+                directory,
+                currentFile,
+                () -> Math.max(PageCacheLimiter.KEPT_BYTES, closedFiles.threads.wasBusy() ? MEMORY_BYTES / 4 : 0));
     }
 
     /** See {@link WritePath#prepare}. Any thread but the event loop. */
@@ -208,7 +216,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         // for that.
         space.requireNext();
         final long oldEnd = appender.roll(watch);
-        closedFiles.forget(currentFile);
+
         currentFile++;
         onFileBegun(oldEnd);
     }
@@ -224,7 +232,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             final int offset = (int) position;
             view.wrap(buffer, offset, checkedLength(offset));
         } else {
-            closedFiles.wrap(RecordStream.file(position), RecordStream.offset(position), view);
+            closedFiles.wrap(position, writtenEnd(position), view);
         }
     }
 
@@ -235,7 +243,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
             checkedLength(offset);
             view.wrap(buffer, offset, LogRecord.HEADER_LENGTH);
         } else {
-            closedFiles.wrapHeader(RecordStream.file(position), RecordStream.offset(position), view);
+            closedFiles.wrapHeader(position, writtenEnd(position), view);
         }
     }
 
@@ -244,13 +252,32 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         if (isInWriteBuffer(position)) {
             RecordStream.super.wrapPart(position, offset, length, view);
         } else {
-            closedFiles.wrapPart(RecordStream.file(position), RecordStream.offset(position), offset, length, view);
+            closedFiles.wrapPart(position, offset, length, writtenEnd(position), view);
         }
     }
 
     @Override
     public long diskReads() {
-        return closedFiles.reads();
+        return closedFiles.fills();
+    }
+
+    @Override
+    public DiskReads reads() {
+        return closedFiles.reads;
+    }
+
+    @Override
+    public void collectReads() {
+        closedFiles.collect();
+    }
+
+    /** Sets what a reader thread calls after each read. */
+    public void onReadDone(final Runnable wakeUp) {
+        closedFiles.threads.onCompletion(wakeUp);
+    }
+
+    private long writtenEnd(final long position) {
+        return RecordStream.file(position) == currentFile ? writeBuffer.stored() : ClosedFiles.WHOLE;
     }
 
     /** Bytes read from the files, for tests. */
@@ -273,14 +300,16 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
                 return length;
             }
         }
-        throw ClosedFiles.noRecord(fileName(currentFile), offset);
+        throw ClosedFiles.noRecord(RecordStream.position(currentFile, offset));
     }
 
     @Override
     public long next(final long position, final int recordLength) {
         final int file = RecordStream.file(position);
         final long document = StoreFormat.align(RecordStream.offset(position) + recordLength);
-        final boolean more = file == currentFile ? document < writeBuffer.end() : closedFiles.hasRecord(file, document);
+        final boolean more = file == currentFile
+                ? document < writeBuffer.end()
+                : closedFiles.hasRecord(RecordStream.position(file, document));
         return more ? RecordStream.position(file, document + StoreFormat.DOCUMENT_HEADER_LENGTH) : NONE;
     }
 

@@ -2,6 +2,7 @@ package io.quorumlog.store;
 
 import io.quorumlog.store.os.AdvisedFile;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 import org.agrona.CloseHelper;
 
 /**
@@ -20,7 +21,7 @@ public final class PageCacheLimiter implements AutoCloseable {
     static final long PORTION_BYTES = StoreLayout.MIB;
 
     private final Path directory;
-    private final long keptBytes;
+    private final LongSupplier keptBytes;
     private int file;
     private long evictedTo;
     private AdvisedFile advised; // the file, or null before the first advice
@@ -29,7 +30,7 @@ public final class PageCacheLimiter implements AutoCloseable {
      * @param file the newest file; the pages of older files stay in the page cache
      * @param keptBytes size of the newest part of the log, which is not evicted
      */
-    PageCacheLimiter(final Path directory, final int file, final long keptBytes) {
+    PageCacheLimiter(final Path directory, final int file, final LongSupplier keptBytes) {
         this.directory = directory;
         this.file = file;
         this.keptBytes = keptBytes;
@@ -37,7 +38,7 @@ public final class PageCacheLimiter implements AutoCloseable {
 
     /** Evicts pages that are now too far from the log's end. */
     public void evict(final int currentFile, final long end) {
-        while (file < currentFile && bytesToEnd(currentFile, end) >= keptBytes + PORTION_BYTES) {
+        while (file < currentFile && bytesToEnd(currentFile, end) >= keptBytes.getAsLong() + PORTION_BYTES) {
             evictedTo += PORTION_BYTES;
             final boolean isWhole = evictedTo >= StoreLayout.FILE_BYTES;
             if (advised == null) {

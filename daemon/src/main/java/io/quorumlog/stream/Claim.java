@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.IdList;
@@ -68,7 +69,15 @@ public final class Claim {
                 break; // The prefetched nodes did not fit the cache.
             }
             final StreamId id = candidates.get(examined);
-            final Action action = decide(id, tree);
+            Action action;
+            try {
+                action = decide(id, tree);
+            } catch (ReadPending e) {
+                if (!hasChanged) {
+                    throw e;
+                }
+                break;
+            }
             if (action != Action.NONE && !reserve()) {
                 return false;
             }

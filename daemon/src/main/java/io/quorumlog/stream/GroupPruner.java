@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.group.ConsumerRow;
@@ -183,8 +184,16 @@ public final class GroupPruner implements BackgroundTask {
         for (boolean mayGoOn = has;
                 mayGoOn;
                 mayGoOn = has && rowsLeft-- > 0 && streams.work().mayRead()) {
-            if (!tree.contains(pending.id())) {
-                deleted.add(pending.id());
+            try {
+                if (!tree.contains(pending.id())) {
+                    deleted.add(pending.id());
+                }
+            } catch (ReadPending e) {
+                if (deleted.size() > 0) {
+                    break;
+                }
+                nextId.set(pending.id());
+                throw e;
             }
             has = pending.next();
         }

@@ -44,6 +44,9 @@ public final class LagCollector implements BackgroundTask {
     /** The number of the last visited stream, if it may have more groups. */
     private long unfinishedStream = NONE;
 
+    /** Whether the last visited group has waited for the disk. */
+    private boolean repeatsGroup;
+
     private int rowsLeft;
     private long term = NONE;
     private long completeTerm = NONE;
@@ -118,7 +121,8 @@ public final class LagCollector implements BackgroundTask {
         if (unfinishedStream != NONE && scan.findPassed()) {
             streams.selectRow(scan.row());
             // A stream that was deleted and created again has another number.
-            if (streams.row().number == unfinishedStream && !visitGroups(group.key.findAfter())) {
+            if (streams.row().number == unfinishedStream
+                    && !visitGroups(repeatsGroup ? group.key.findFrom() : group.key.findAfter())) {
                 return true;
             }
         }
@@ -130,10 +134,11 @@ public final class LagCollector implements BackgroundTask {
             scan.pass();
             streams.selectRow(scan.row());
             final long number = streams.row().number;
+            unfinishedStream = number;
             if (!visitGroups(group.key.begin(GroupKey.GROUP, number).findFrom())) {
-                unfinishedStream = number;
                 return true;
             }
+            unfinishedStream = NONE;
         }
         return true;
     }
@@ -147,7 +152,9 @@ public final class LagCollector implements BackgroundTask {
         do {
             group.key.adopt();
             group.decodeValue();
+            repeatsGroup = true;
             current.add(streams.row(), group, group.lag(tree));
+            repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;
             }

@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.index.IdCursor;
@@ -101,8 +102,8 @@ public final class StreamOperations {
         for (int i = 0; i < ids.size(); i++) {
             final StreamId id = ids.get(i);
             final StreamTree tree = streams.tree();
-            final long rank = tree.rankFrom(id);
-            if (rank < tree.rankAfter(id)) {
+            if (tree.contains(id)) {
+                final long rank = tree.rankFrom(id);
                 if (count++ == 0 && !writer.reserveRemove(ids.size() - i)) {
                     return NOT_ACCEPTED;
                 }
@@ -210,8 +211,11 @@ public final class StreamOperations {
             return NOT_ACCEPTED;
         }
         groupWriter.activateConsumer(groups.nowMs());
+        // The caller has just read the nodes.
+        final boolean wasDeferring = streams.reader().reads().defer(false);
         final int count =
                 most == 0 ? 0 : groupWriter.deliver(streams.tree(), streams.reader(), most, isTracked, groups.nowMs());
+        streams.reader().reads().defer(wasDeferring);
         groupWriter.store();
         return count;
     }
@@ -226,8 +230,12 @@ public final class StreamOperations {
         int done = 0;
         for (; done < most && streams.reader().mayExtendChange() && groupWriter.mayAssign(); done++) {
             final StreamId id = ids.get(done);
-            if (tree.contains(id) && groupWriter.isPending(id)) {
-                groupWriter.assign(id, groups.nowMs(), groupWriter.deliveries() + 1);
+            try {
+                if (tree.contains(id) && groupWriter.isPending(id)) {
+                    groupWriter.assign(id, groups.nowMs(), groupWriter.deliveries() + 1);
+                }
+            } catch (ReadPending e) {
+                break;
             }
         }
         groupWriter.store();

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogListener;
 import io.quorumlog.log.ReplicaLog;
@@ -45,6 +46,7 @@ public final class ReplicatedTable implements LogListener {
 
     private final ReplicaLog log;
     private final TableLimits limits;
+    private final DiskWait disk;
     private final NativeMemory memory;
     private final RowMap rows;
     private final TableEntry effects = new TableEntry();
@@ -68,6 +70,7 @@ public final class ReplicatedTable implements LogListener {
     /** @param beforeGrowth gets the size that {@link #memory} is about to have, and throws if the node must stop instead */
     public ReplicatedTable(final ReplicaLog log, final TableLimits limits, final LongConsumer beforeGrowth) {
         this.log = log;
+        disk = new DiskWait(log.reader().reads());
         this.limits = limits;
         memory = new NativeMemory(beforeGrowth);
         rows = new RowMap(memory);
@@ -118,16 +121,20 @@ public final class ReplicatedTable implements LogListener {
 
     /** Loads a slice, if the table is being loaded. */
     public void onIteration() {
-        long applied = 0;
+
         // Enough to outpace the leader, unless a large transaction has just arrived.
         final long most = receivedBytes > MAX_APPLIED_BYTES ? 1 : receivedBytes + TableEntry.MAX_LENGTH / 2;
         receivedBytes = 0;
         if (stage == Stage.STALE || (stage == Stage.LOADING && cursor.index() <= log.baseIndex())) {
             beginLoad();
         }
-        if (stage != Stage.LOADING) {
-            return;
+        if (stage == Stage.LOADING) {
+            disk.run(() -> loadSlice(most));
         }
+    }
+
+    private void loadSlice(final long most) {
+        long applied = 0;
         // The load must outpace the appends, or it would never reach the end of the log.
         final long budget = limits.loadSliceBytes() + Math.max(0, log.bytes() - seenLogBytes);
         seenLogBytes = log.bytes();
@@ -189,6 +196,11 @@ public final class ReplicatedTable implements LogListener {
     /** The leader has appended an entry whose effects it has already applied. */
     void onProposed(final long index) {
         lastAppliedIndex = index;
+    }
+
+    /** Whether {@link #onIteration} can continue at once. */
+    public boolean isBusy() {
+        return isLoading() && !disk.isWaiting();
     }
 
     /** Whether {@link #onIteration} has work to do. */

@@ -46,7 +46,7 @@ public record TableLimits(
                 namedWriters,
                 DEFAULT_TABLE_BYTES,
                 16,
-                32,
+                128,
                 0);
     }
 

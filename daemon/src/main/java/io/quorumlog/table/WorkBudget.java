@@ -2,7 +2,7 @@ package io.quorumlog.table;
 
 /**
  * Limits the work of one event-loop iteration, so that neither one request nor many together delay a heartbeat. It counts
- * reads that may wait for the disk, and <em>steps</em> in memory, each about as long as visiting one row. Unlike time, both
+ * reads of the log files, and <em>steps</em> in memory, each about as long as visiting one row. Unlike time, both
  * are the same in every run.
  */
 public final class WorkBudget {
@@ -10,6 +10,8 @@ public final class WorkBudget {
     private static final int STEPS_PER_ITERATION = 250_000;
     /** A slice shrinks with the reads per iteration, so that tests reach its end with small requests. */
     private static final int SLICE_STEPS = 200;
+
+    private static final int MAX_SLICE_STEPS = 204_800;
 
     private static final long NOT_STARTED = -1;
 
@@ -46,7 +48,7 @@ public final class WorkBudget {
 
     /** The value of {@link #steps} at which a request that starts or continues now should pause. */
     public long endOfSlice() {
-        return steps() + (long) SLICE_STEPS * readsPerIteration * readsPerIteration;
+        return steps() + Math.min(MAX_SLICE_STEPS, (long) SLICE_STEPS * readsPerIteration * readsPerIteration);
     }
 
     /** A negative count allows more reads in this iteration. */

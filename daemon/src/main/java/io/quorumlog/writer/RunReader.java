@@ -3,6 +3,7 @@ package io.quorumlog.writer;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
@@ -11,6 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads earlier runs from the log, and limits how many all searches together read per iteration. */
 final class RunReader {
+    final DiskWait disk;
+
     private final ReplicaLog log;
     private final WorkBudget budget;
     private final EntryCursor cursor = new EntryCursor(1);
@@ -20,6 +23,7 @@ final class RunReader {
 
     RunReader(final ReplicaLog log, final WorkBudget budget) {
         this.log = log;
+        disk = new DiskWait(log.reader().reads());
         this.budget = budget;
     }
 

@@ -46,10 +46,9 @@ public final class RunSearch {
             if (link == 0) {
                 return links[0] == firstIndex ? SKIPPED : TRIMMED;
             }
-            if (!runs.mayRead()) {
+            if (!runs.mayRead() || !runs.disk.run(() -> visit(runs.read(link)))) {
                 return UNFINISHED;
             }
-            visit(runs.read(link));
         }
         return contains(seq) ? firstIndex + (seq - firstSeq) : SKIPPED;
     }

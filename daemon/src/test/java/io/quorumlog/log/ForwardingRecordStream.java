@@ -1,5 +1,6 @@
 package io.quorumlog.log;
 
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -68,6 +69,16 @@ public abstract class ForwardingRecordStream implements RecordStream {
     @Override
     public long diskReads() {
         return stream().diskReads();
+    }
+
+    @Override
+    public DiskReads reads() {
+        return stream().reads();
+    }
+
+    @Override
+    public void collectReads() {
+        stream().collectReads();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.quorumlog.command.Ports;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogFixture;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.raft.RoleKind;
@@ -33,6 +34,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A node in memory that does nothing by itself: role, commit index, reads and time are moved by the test. Member 1 of 3. */
 public class FakeLog implements Consensus, LogView, Admin {
+    private final DiskReads diskReads = new DiskReads();
+
     static final long MS = 1_000_000;
     static final long UNCERTAIN_AFTER_NS = 900 * MS;
     static final long TIMESTAMP_MS = 1_700_000_000_000L;
@@ -533,6 +536,11 @@ public class FakeLog implements Consensus, LogView, Admin {
     @Override
     public ChangeResult changeMembers(final ChangeRequest request) {
         throw new UnsupportedOperationException("membership changes are tested with a real replica");
+    }
+
+    @Override
+    public DiskReads reads() {
+        return diskReads;
     }
 
     /** The table is empty, and can only be read. */

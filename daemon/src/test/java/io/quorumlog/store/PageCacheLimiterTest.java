@@ -65,7 +65,7 @@ class PageCacheLimiterTest {
         write(1);
         write(2);
         write(3);
-        try (PageCacheLimiter pages = new PageCacheLimiter(directory, 1, KEPT)) {
+        try (PageCacheLimiter pages = new PageCacheLimiter(directory, 1, () -> KEPT)) {
             pages.evict(1, FILE);
             assertEquals(FILE, cachedBytes(1));
 

@@ -70,7 +70,7 @@ class PointReadTest {
             read(cursor, index);
         }
         final long reads = opened.stream().diskReads() - before;
-        assertTrue(reads <= 1.05 * FILE_BYTES / ClosedFiles.BUFFER_BYTES, reads + " reads");
+        assertTrue(reads <= 1.05 * FILE_BYTES / ReadCache.EXTENT_BYTES, reads + " reads");
     }
 
     @Test

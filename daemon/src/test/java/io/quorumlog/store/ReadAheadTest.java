@@ -1,11 +1,16 @@
 package io.quorumlog.store;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.store.os.AdvisedFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import net.openhft.chronicle.core.OS;
@@ -32,6 +37,24 @@ class ReadAheadTest {
     private final List<Long> offsets = new ArrayList<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private Path path;
+    private int waits;
+
+    private void read(final ClosedFiles files, final int record) {
+        final DiskWait disk = new DiskWait(files.reads);
+        while (!disk.run(() ->
+                files.wrap(RecordStream.position(FileCycle.FIRST, offsets.get(record)), ClosedFiles.WHOLE, view))) {
+            waits++;
+            await("a read")
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        files.collect();
+                        return disk.isDue();
+                    });
+        }
+        assertEquals(record + 1, new LogRecord().wrap(view, 0, view.capacity()).index());
+        assertEquals(0, files.reads.blocking());
+    }
 
     @BeforeEach
     void assumeThatItCanBeSeen() throws IOException {
@@ -51,7 +74,7 @@ class ReadAheadTest {
         try (AdvisedFile advised = new AdvisedFile(path)) {
             await("file let go").until(() -> {
                 advised.doNotNeed(0, 0);
-                return PageCache.bytesOf(path) < ClosedFiles.BUFFER_BYTES;
+                return PageCache.bytesOf(path) < ReadCache.EXTENT_BYTES;
             });
         }
     }
@@ -60,33 +83,35 @@ class ReadAheadTest {
     void whoReadsHereAndThereHasNothingReadAhead() throws IOException, InterruptedException {
         writeAFileAndLetItGo(PAYLOAD_BYTES);
         final long before = PageCache.bytesOf(path);
-        try (ClosedFiles files = new ClosedFiles(directory)) {
+        try (ClosedFiles files = new ClosedFiles(directory, 4 * StoreLayout.MIB)) {
             final int reads = 4;
             for (int i = 1; i <= reads; i++) {
-                files.wrap(FileCycle.FIRST, offsets.get(i * offsets.size() / 8), view);
+                read(files, i * offsets.size() / 8);
             }
             final long read = PageCache.bytesOf(path) - before;
-            assertTrue(read < reads * ReadAhead.AHEAD_BYTES / 2, () -> read + " bytes");
+            assertTrue(read < reads * ReadCache.AHEAD_BYTES / 2, () -> read + " bytes");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {PAYLOAD_BYTES, 3 * ClosedFiles.BUFFER_BYTES + 2})
+    @ValueSource(ints = {PAYLOAD_BYTES, 3 * ReadCache.EXTENT_BYTES + 2})
     void whoWalksHasALittleReadAhead(final int payloadBytes) throws IOException, InterruptedException {
         writeAFileAndLetItGo(payloadBytes);
         final int walkers = 2;
         final int steps = offsets.size() / 4;
         final long before = PageCache.bytesOf(path);
-        try (ClosedFiles files = new ClosedFiles(directory)) {
+        try (ClosedFiles files = new ClosedFiles(directory, 4 * StoreLayout.MIB)) {
             for (int i = 0; i < steps; i++) {
                 for (int walker = 0; walker < walkers; walker++) {
-                    files.wrap(FileCycle.FIRST, offsets.get(walker * offsets.size() / 2 + i), view);
+                    read(files, walker * offsets.size() / 2 + i);
                 }
             }
             final long walked = walkers * (offsets.get(steps - 1) - offsets.get(0) + view.capacity());
-            final long least = walkers * (ReadAhead.AHEAD_BYTES - ReadAhead.STEP_BYTES);
-            final long most = walkers * (long) (ClosedFiles.BUFFER_BYTES + ReadAhead.AHEAD_BYTES + PAGES_CUT);
-            await("what is ahead read").until(() -> PageCache.bytesOf(path) - before >= walked + least);
+
+            final long most = walkers * (long) (ReadCache.EXTENT_BYTES + ReadCache.AHEAD_BYTES + PAGES_CUT);
+            assertTrue(
+                    waits <= walked / (payloadBytes == PAYLOAD_BYTES ? ReadCache.AHEAD_BYTES / 3 : payloadBytes / 3),
+                    () -> waits + " waits");
             final long ahead = PageCache.bytesOf(path) - before - walked;
             assertTrue(ahead <= most, () -> ahead + " bytes");
         }

@@ -18,6 +18,8 @@ record StreamLoad(
     private static final String XADD = "XADD events:__rand_int__ * p " + PAYLOAD;
 
     static final List<StreamLoad> ALL = List.of(
+            new StreamLoad("one", "XADD to one stream, 8 clients with 128 each", "-c 8 -P 128 -r 1", XADD, 0, false),
+            new StreamLoad("1", "XADD, one at a time", "-c 1 -r 1", XADD, 0, false),
             new StreamLoad("few", "XADD to 4 streams, 8 clients with 128 each", "-c 8 -P 128 -r 4", XADD, 0, false),
             new StreamLoad(
                     "many",

@@ -122,6 +122,7 @@ enum Outcome {
     /** A follower appended a batch that had arrived in parts. */
     BATCH_ASSEMBLED,
     WATCH_FAILED,
+    READ_DEFERRED,
     ANSWERED_ACROSS_FAILOVER,
     MESSAGE_READ_IN_LOG_ORDER,
     /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */

@@ -102,6 +102,7 @@ final class SimNode implements ReplicaEnvironment {
     private final SimTransport transport;
 
     private ReplicaLog log;
+    private SimReads slowReads;
     private Replica replica;
     private SimClockLinks clocks;
     private int process;
@@ -233,7 +234,10 @@ final class SimNode implements ReplicaEnvironment {
                 simulation.reached(Outcome.TAIL_CUT);
             }
             disk.reopen(recovered);
-            log = new ReplicaLog(disk, recovered, identity);
+            slowReads = WriterPlan.hasSlowReads(simulation.seed())
+                    ? new SimReads(simulation, disk, random.split(), () -> clientInput(() -> {}))
+                    : null;
+            log = new ReplicaLog(slowReads == null ? disk : slowReads, recovered, identity);
             if (program == Level.FIRST && log.nextLevel() > Level.FIRST) {
                 throw new BrokenInvariant(
                         "OldMembersAreSpared", "member " + id + " starts the first release on what that can't read");
@@ -831,6 +835,9 @@ final class SimNode implements ReplicaEnvironment {
                 disk.requestFlush(replica.needsDiskFlush());
             }
             replica.answerClients();
+            if (slowReads != null) {
+                slowReads.endIteration();
+            }
         } catch (final CrashedHere e) {
             observe();
             die();

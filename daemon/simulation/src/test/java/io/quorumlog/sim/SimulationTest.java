@@ -55,6 +55,9 @@ class SimulationTest {
         tally.add(run(WriterPlan.TRANSACTION_BLOCK + 1, WriterPlan.TRANSACTION_BLOCK + TRANSACTION_SEEDS));
         tally.add(runAfter(DiskPlan.BLOCK, DISK_SEEDS));
         tally.add(runAfter(WriterPlan.FORWARD_BLOCK, FORWARD_SEEDS));
+        tally.add(runAfter(WriterPlan.FORWARD_BLOCK + WriterPlan.SLOW_READS, 16));
+        tally.add(runAfter(WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS, 12));
+        tally.add(runAfter(DiskPlan.BLOCK + WriterPlan.SLOW_READS, 4));
         assertEquals(List.of(), tally.missing(), "never happened");
     }
 
@@ -72,9 +75,9 @@ class SimulationTest {
         assertTrue(runAfter(OperatorMistakes.BLOCK, MISTAKE_SEEDS).events() > 100 * MISTAKE_SEEDS);
     }
 
-    /** In order: release 0.1 on an uncommitted LEVEL entry, endless split votes, and twice a learner with a small disk. */
+    /** In order: release 0.1 on an uncommitted LEVEL entry, endless split votes, twice a learner with a small disk, and a frame from a removed member. */
     @ParameterizedTest
-    @ValueSource(longs = {1_798_441_247, 1_910_012_789, 21_039, 21_099})
+    @ValueSource(longs = {1_798_441_247, 1_910_012_789, 21_039, 21_099, 50_507})
     void allInvariantsHoldInSeedsThatFoundBugs(final long seed) {
         assertTrue(run(seed, seed).events() > 100);
     }

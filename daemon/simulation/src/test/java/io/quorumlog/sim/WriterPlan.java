@@ -41,6 +41,8 @@ record WriterPlan(
     /** From this seed up to the groups, members forward. Four seeds each have a group, transactions, or checked sequences. */
     static final long FORWARD_BLOCK = STREAM_BLOCK + 6_000;
 
+    static final long SLOW_READS = 500;
+
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
     static boolean hasWriters(final long seed) {
@@ -54,6 +56,11 @@ record WriterPlan(
 
     static boolean hasStreams(final long seed) {
         return seed >= STREAM_BLOCK && seed < STREAM_BLOCK + BLOCK;
+    }
+
+    /** The second half of each thousand seeds with streams or finite disks has {@link SimReads}. */
+    static boolean hasSlowReads(final long seed) {
+        return (hasStreams(seed) || DiskPlan.includes(seed)) && seed % 1_000 >= SLOW_READS;
     }
 
     static boolean forwards(final long seed) {

@@ -3,6 +3,7 @@ package io.quorumlog.command.admin;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Handler;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.compat.HelloCommand;
@@ -12,6 +13,24 @@ import java.util.List;
 /** The commands that describe the node and the cluster. Any node answers them at once. */
 public final class StatusCommands {
     private StatusCommands() {}
+
+    /** Adds the read of the first entry's timestamp, which is needed once after each trim. */
+    public static Handler withLog(final Handler report) {
+        return new Handler() {
+            @Override
+            public boolean prefetch(final Request request, final CommandContext context) {
+                if (StatusReport.wantsLog(request)) {
+                    context.admin().firstTimestampMs();
+                }
+                return true;
+            }
+
+            @Override
+            public Result apply(final Request request, final CommandContext context, final Result result) {
+                return report.apply(request, context, result);
+            }
+        };
+    }
 
     public static Result status(final Request request, final CommandContext context, final Result result) {
         return result.reply(replies -> replies.bulk(StatusReport.status(context.admin(), request)));

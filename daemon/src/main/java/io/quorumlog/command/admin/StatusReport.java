@@ -262,4 +262,8 @@ final class StatusReport {
     private static byte[] ascii(final String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
+
+    static boolean wantsLog(final Request request) {
+        return isWanted(request, LOG);
+    }
 }

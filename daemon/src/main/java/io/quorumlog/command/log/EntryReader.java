@@ -51,6 +51,12 @@ final class EntryReader {
     private boolean isPassing;
     private long passedBeforeStep;
 
+    // A count that has paused for the disk.
+    private int counted;
+    private long firstCounted;
+    private long payloadBytes;
+    private long replyBytes;
+
     /** @param view to look at entries by; shared by all sessions, valid during a call */
     EntryReader(final LogView log, final ReplyOutput output, final Replies replies, final LogRecord view) {
         this.log = log;
@@ -105,12 +111,13 @@ final class EntryReader {
     /** Moves before the entry at {@code index}, from 1. */
     void seek(final long index) {
         cursor.seek(index);
+        counted = 0;
         isPassing = false;
     }
 
     /** Index at which the next entry is looked for. */
     long nextIndex() {
-        return cursor.index();
+        return counted > 0 ? firstCounted : cursor.index();
     }
 
     /** The lowest index that is still to be read, of the entry that is written in part or of the next one. */
@@ -129,23 +136,25 @@ final class EntryReader {
      */
     int count(final long most) {
         beginStep();
-        if (cursor.index() > log.commitIndex() || !skip()) {
-            return 0;
+        if (counted == 0) {
+            if (cursor.index() > log.commitIndex() || !skip()) {
+                return 0;
+            }
+            firstCounted = view.index();
+            payloadBytes = payloadLength();
+            replyBytes = entryLength();
+            counted = 1;
         }
-        final long firstIndex = view.index();
-        long payloadBytes = payloadLength();
-        long replyBytes = entryLength();
-        int count = 1;
-        while (count < most && !pauses() && skip()) {
+        while (counted < most && !pauses() && skip()) {
             payloadBytes += payloadLength();
             replyBytes += entryLength();
             if (payloadBytes > MAX_READ_PAYLOAD_BYTES || replyBytes > MAX_READ_REPLY_BYTES) {
                 break;
             }
-            count++;
+            counted++;
         }
-        cursor.seek(firstIndex);
-        isPassing = false;
+        final int count = counted;
+        seek(firstCounted);
         return count;
     }
 

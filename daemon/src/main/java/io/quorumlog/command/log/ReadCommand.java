@@ -15,6 +15,7 @@ import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
+import io.quorumlog.log.DiskWait;
 
 /**
  * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as
@@ -28,6 +29,8 @@ public final class ReadCommand implements ActiveCommand {
         BLOCKED,
         /** A READ's entries are being written. */
         REPLY,
+        /** A TAIL has not found its start yet. */
+        TAIL_START,
         TAIL,
         /** A request has ended a TAIL, but an entry is written only in part. */
         TAIL_LAST_ENTRY,
@@ -44,6 +47,8 @@ public final class ReadCommand implements ActiveCommand {
     private final ReplyOutput output;
     private final Replies replies;
     private final EntryReader reader;
+    private final DiskWait disk;
+    private final Runnable step = this::step;
 
     private State state = State.OVER;
     private boolean isFromFirst; // starts at whichever entry is the first when one arrives
@@ -60,6 +65,7 @@ public final class ReadCommand implements ActiveCommand {
         this.context = context;
         consensus = context.consensus();
         log = context.log();
+        disk = new DiskWait(context.node().reads());
         this.output = context.output();
         this.replies = context.replies();
         this.reader = new EntryReader(log, output, replies, context.node().view());
@@ -128,7 +134,8 @@ public final class ReadCommand implements ActiveCommand {
     @Override
     public boolean hasNewEntries() {
         return (state == State.BLOCKED || (state == State.TAIL && !awaitsRoom))
-                && reader.nextIndex() <= log.commitIndex();
+                && reader.nextIndex() <= log.commitIndex()
+                && !disk.isWaiting();
     }
 
     @Override
@@ -154,7 +161,10 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public long deadlineNs() {
-        return reader.isPassing() && !awaitsRoom ? consensus.nowNs() + 1 : untilNs;
+        if (disk.isWaiting()) {
+            return Long.MAX_VALUE;
+        }
+        return disk.isDue() || (reader.isPassing() && !awaitsRoom) ? consensus.nowNs() + 1 : untilNs;
     }
 
     // READ.
@@ -162,16 +172,9 @@ public final class ReadCommand implements ActiveCommand {
     private void startRead(final ReadOptions options, final long arrivedNs) {
         seek(options);
         most = options.count();
-        if (endTrimmed() || beginReply()) {
-            return;
-        }
-        if ((!options.blocks() || !context.mayBlock()) && !reader.isPassing()) {
-            replies.arrayHeader(0);
-            return;
-        }
         state = State.BLOCKED;
         untilNs = options.blocks() ? options.blocksUntilNs(arrivedNs) : arrivedNs;
-        endBlocked();
+        resume();
     }
 
     private void seek(final ReadOptions options) {
@@ -181,7 +184,7 @@ public final class ReadCommand implements ActiveCommand {
         isFromFirst = start == ReadOptions.Start.TIME || (start == ReadOptions.Start.INDEX && options.from() == 0);
         fromMs = start == ReadOptions.Start.TIME ? options.from() : NO_TIME;
         reader.seek(start == ReadOptions.Start.END ? log.commitIndex() + 1 : Math.max(1, options.from()));
-        seekTime();
+        disk.cancel();
     }
 
     /** Passes over committed entries that are too old. Timestamps never decrease, so this ends at the first that is not. */
@@ -256,6 +259,11 @@ public final class ReadCommand implements ActiveCommand {
 
     private void startTail(final ReadOptions options) {
         seek(options);
+        state = State.TAIL_START;
+        resume();
+    }
+
+    private void beginTail() {
         if (endTrimmed()) {
             return;
         }
@@ -302,8 +310,14 @@ public final class ReadCommand implements ActiveCommand {
     /** After the output was full, it writes nothing until {@link #onRoom}. */
     @Override
     public void resume() {
+        disk.run(step);
+    }
+
+    private void step() {
         seekTime();
-        if (state == State.BLOCKED) {
+        if (state == State.TAIL_START) {
+            beginTail();
+        } else if (state == State.BLOCKED) {
             if (!endTrimmed() && !beginReply()) {
                 endBlocked();
             }

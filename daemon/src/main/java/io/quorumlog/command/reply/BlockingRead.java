@@ -7,6 +7,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Prefetch;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
@@ -123,7 +124,7 @@ public final class BlockingRead extends FreshReply {
         if (denial != null) {
             result.error(denial);
         } else if (context.streams().isReady()) {
-            attempts.poll(result);
+            Prefetch.poll(attempts, result, context);
         } else {
             result.outcome(Outcome.POLL);
         }

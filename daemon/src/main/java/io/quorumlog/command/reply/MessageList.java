@@ -35,9 +35,11 @@ public final class MessageList implements ReplyPlan.Part {
     public boolean write(final CommandContext context) {
         final Streams streams = context.streams();
         if (open == null) {
-            final StreamId id = ids.get(next++);
-            if (streams.tree(snapshot).contains(id)) {
-                open = MessageRange.single(snapshot, id);
+            final StreamId id = ids.get(next);
+            final boolean isLive = streams.tree(snapshot).contains(id);
+            next++;
+            if (isLive) {
+                open = MessageRange.single(snapshot, id.copy());
             } else {
                 context.replies().arrayHeader(2);
                 context.replies().id(id.ms(), id.sequence());
@@ -57,6 +59,11 @@ public final class MessageList implements ReplyPlan.Part {
             out.number(ids.get(i).ms()).number(ids.get(i).sequence());
         }
         out.bytes(snapshot);
+    }
+
+    @Override
+    public int lookAhead(final CommandContext context, final int most) {
+        return context.streams().tree(snapshot).lookAhead(ids, next, Math.min(ids.size(), next + most), true);
     }
 
     static void decode(final Segment in, final ReplyPlan plan) {

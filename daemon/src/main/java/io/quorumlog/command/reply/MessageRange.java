@@ -5,7 +5,6 @@ import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.Streams;
@@ -70,7 +69,11 @@ public final class MessageRange implements ReplyPlan.Part {
         final Streams streams = context.streams();
         final StreamTree tree = streams.tree(snapshot);
         if (!isStarted) {
-            start(tree, context.replies());
+            findRanks(tree);
+            isStarted = true;
+            if (isArray) {
+                context.replies().arrayHeader((int) left);
+            }
         }
         while (!isComplete()) {
             if (openIndex == NONE) {
@@ -111,22 +114,28 @@ public final class MessageRange implements ReplyPlan.Part {
         return left == 0 && openIndex == NONE;
     }
 
-    private void start(final StreamTree tree, final Replies replies) {
+    @Override
+    public int lookAhead(final CommandContext context, final int lookups) {
+        final StreamTree tree = context.streams().tree(snapshot);
+        if (!isStarted) {
+            findRanks(tree);
+        }
+        return tree.lookAhead(nextRank, isReversed ? -1 : 1, left, lookups);
+    }
+
+    private void findRanks(final StreamTree tree) {
         final long low = from.isZero() ? tree.first() : tree.rankFrom(from);
         final long high = tree.rankAfter(to);
-        isStarted = true;
         nextRank = isReversed ? high - 1 : low;
         left = Math.max(0, Math.min(Math.min(most, Integer.MAX_VALUE), high - low));
-        if (isArray) {
-            replies.arrayHeader((int) left);
-        }
     }
 
     private void beginMessage(final StreamTree tree, final CommandContext context) {
-        openIndex = tree.find(nextRank);
+        final long index = tree.iterate(nextRank);
+        final LogRecord message = context.streams().reader().message(index, true);
+        openIndex = index;
         nextRank += isReversed ? -1 : 1;
         left--;
-        final LogRecord message = context.streams().reader().message(openIndex, true);
         Invariant.check(
                 tree.id().compare(MessageEntry.ms(message), MessageEntry.sequence(message)) == 0,
                 "a stream points to another message (index, ms)",

@@ -5,6 +5,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Consensus;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.log.DiskWait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public class PlannedReply implements ActiveCommand {
     public final Consensus consensus;
     public final LogView log;
 
+    private final DiskWait disk;
     private @Nullable ReplyPlan plan;
     private State state = State.WAITING;
     private long pinnedIndex = NEVER;
@@ -37,6 +39,7 @@ public class PlannedReply implements ActiveCommand {
         this.context = context;
         consensus = context.consensus();
         log = context.log();
+        disk = new DiskWait(context.node().reads());
     }
 
     /** Takes a plan that was made from the current table, instead of any earlier one. */
@@ -91,11 +94,18 @@ public class PlannedReply implements ActiveCommand {
         }
         if (areMessagesLost()) {
             end(State.BROKEN);
-        } else if (!awaitsRoom && plan.write(context)) {
-            end(State.OVER);
-        } else {
+        } else if (!awaitsRoom) {
+            disk.run(this::write);
+        }
+        if (state == State.WRITING) {
             awaitsRoom = awaitsRoom || context.output().room() == 0;
-            pollNs = awaitsRoom ? NEVER : consensus.nowNs() + 1;
+            pollNs = awaitsRoom || disk.isWaiting() ? NEVER : consensus.nowNs() + 1;
+        }
+    }
+
+    private void write() {
+        if (plan != null && plan.write(context)) {
+            end(State.OVER);
         }
     }
 

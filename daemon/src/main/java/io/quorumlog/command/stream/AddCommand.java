@@ -122,7 +122,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        return !trim.mustWait(context.streams());
+        return trim.prefetch(request, context.streams());
     }
 
     @Override

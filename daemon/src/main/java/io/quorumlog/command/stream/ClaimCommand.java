@@ -163,6 +163,16 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         return messages;
     }
 
+    @Override
+    public void warmUp(final Request request, final CommandContext unused) {
+        if (Lookups.selectWithGroup(request, 1, streams)) {
+            if (isAuto) {
+                findCandidates();
+            }
+            streams.tree().lookAhead(claim.candidates, 0, Math.min(most, claim.candidates.size()), false);
+        }
+    }
+
     private void findCandidates() {
         claim.candidates.clear();
         final PendingCursor pending = streams.groups().pending();
@@ -188,7 +198,7 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         }
         final int end = isAuto ? claim.candidates.size() : Math.min(claim.candidates.size(), claim.examined + most);
         streams.work().addSteps((long) end - claim.examined);
-        if (!prefetcher.load(claim.candidates, end, false, streams.tree(), streams.work())) {
+        if (!prefetcher.load(claim.candidates, end, streams.tree(), streams.work())) {
             return result.outcome(Outcome.YIELD);
         }
         final boolean isNew = !streams.groups().consumer().select(consumer, 0, consumer.capacity());

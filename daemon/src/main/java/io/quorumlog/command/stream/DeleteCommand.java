@@ -9,6 +9,7 @@ import io.quorumlog.command.RequestState;
 import io.quorumlog.command.Result;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamTree;
 
 /** XDEL. A request with many IDs runs in parts. */
 public final class DeleteCommand implements Handler {
@@ -31,7 +32,15 @@ public final class DeleteCommand implements Handler {
         while (rest.hasNext() && ids.size() < IDS_PER_PART) {
             ids.add(rest.id());
         }
-        return streams.work().mayRead() && parts.prefetcher().load(ids, true, streams.tree(), streams.work());
+        final StreamTree tree = streams.tree();
+        if (!streams.work().mayRead() || !parts.prefetcher().load(ids, ids.size(), tree, streams.work())) {
+            return false;
+        }
+        // The change cannot pause, and nodes of earlier iterations may have left the cache.
+        for (int i = 0; i < ids.size(); i++) {
+            tree.rankFrom(ids.get(i));
+        }
+        return true;
     }
 
     @Override

@@ -39,7 +39,14 @@ public final class InfoCommand implements Handler {
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        return route(request) == Route.LOCAL || context.streams().work().mayRead();
+        final Streams streams = context.streams();
+        if (!streams.work().mayRead()) {
+            return route(request) == Route.LOCAL;
+        }
+        if (Keyword.STREAM.isAt(request, 1) && Lookups.select(request, 2, streams)) {
+            firstId(streams.tree());
+        }
+        return true;
     }
 
     @Override

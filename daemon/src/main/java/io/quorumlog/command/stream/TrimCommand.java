@@ -30,7 +30,7 @@ public final class TrimCommand implements Handler {
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        return !options.mustWait(context.streams());
+        return options.prefetch(request, context.streams());
     }
 
     @Override

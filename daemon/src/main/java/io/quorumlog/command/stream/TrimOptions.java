@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.Keyword;
 import io.quorumlog.stream.Streams;
@@ -57,9 +58,16 @@ final class TrimOptions {
                 : null;
     }
 
-    /** Whether {@link #excess} must wait for the next iteration, because it may read the disk. */
-    boolean mustWait(final Streams streams) {
-        return strategy == Keyword.MINID && !streams.work().mayRead();
+    /** Reads what {@link #excess} needs. Returns false if that must wait for the next iteration. */
+    boolean prefetch(final Request request, final Streams streams) {
+        if (strategy != Keyword.MINID) {
+            return true;
+        }
+        final boolean mayRead = streams.work().mayRead();
+        if (mayRead && Lookups.select(request, 1, streams)) {
+            excess(streams);
+        }
+        return mayRead;
     }
 
     /** How many of the selected stream's oldest messages must be removed. */

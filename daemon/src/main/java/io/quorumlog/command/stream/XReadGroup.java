@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
@@ -10,6 +11,7 @@ import io.quorumlog.command.RequestPart;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.MessageList;
 import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.Groups;
@@ -17,6 +19,7 @@ import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -157,16 +160,20 @@ public final class XReadGroup extends StreamsRead {
 
     private Outcome runSlice(final ReplyPlan planned) {
         final long end = streams.work().endOfSlice();
-        streams.reader().beginChange();
         for (; position < sources.size(); position++) {
-            if (streams.work().steps() >= end || !streams.reader().mayExtendChange()) {
+            if (streams.work().steps() >= end || (changes > 0 && !streams.work().mayRead())) {
                 return Outcome.YIELD;
             }
             final Source source = sources.get(position);
             final StreamId after = source.after();
-            final Outcome outcome = after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
-            if (outcome != Outcome.TAKEN) {
-                return outcome;
+            try {
+                final Outcome outcome =
+                        after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
+                if (outcome != Outcome.TAKEN) {
+                    return outcome;
+                }
+            } catch (ReadPending e) {
+                return Outcome.AFTER_DISK_READ;
             }
         }
         return Outcome.TAKEN;
@@ -217,6 +224,24 @@ public final class XReadGroup extends StreamsRead {
         return error;
     }
 
+    private void loadNew(final long most) {
+        if (most > 0 && hasNew()) {
+            final StreamTree tree = streams.tree();
+            final long first = tree.rankAfter(groups.row().lastId());
+            tree.loadNodes(first, Math.min(most, tree.end() - first));
+        }
+    }
+
+    @Override
+    public void warmUp(final Request request, final CommandContext unused) {
+        for (final Source source : sources) {
+            if (source.after() == null && select(source)) {
+                loadNew(Math.min(
+                        count > 0 ? count : Long.MAX_VALUE, Math.max(1, Lookups.MAX_MESSAGES / sources.size())));
+            }
+        }
+    }
+
     private boolean hasNew() {
         return streams.tree().hasAfter(groups.row().lastId());
     }
@@ -247,6 +272,9 @@ public final class XReadGroup extends StreamsRead {
         if (most == 0 && !isSeenDue) {
             return Outcome.TAKEN;
         }
+        loadNew(most);
+        // Its nodes are cached now, so they do not shorten the delivery.
+        streams.reader().beginChange();
         final StreamId from = groups.row().lastId().copy();
         expectReply(source.name().capacity());
         final int delivered = streams.operations().deliver(most, !isNoAck);
@@ -296,8 +324,11 @@ public final class XReadGroup extends StreamsRead {
     private Outcome listPart(final ReplyPlan messages) {
         final boolean isSeenDue = selectConsumer();
         final IdList ids = nextPending();
-        if (!prefetcher.load(ids, false, streams.tree(), streams.work())) {
+        if (!prefetcher.load(ids, ids.size(), streams.tree(), streams.work())) {
             return Outcome.YIELD;
+        }
+        if (ids.size() > 0) {
+            streams.tree().rankFrom(ids.get(0)); // So that the part is not empty.
         }
         isUncounted |= !streams.hasRoom(false);
         final int counted = isUncounted ? 0 : ids.size();

@@ -16,6 +16,7 @@ import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
+import io.quorumlog.command.Prefetch;
 import io.quorumlog.command.RemoteClient;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
@@ -23,11 +24,14 @@ import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
 import io.quorumlog.command.Value;
 import io.quorumlog.command.writer.BatchAppends;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -100,6 +104,10 @@ final class TransactionRun implements Transaction.Run {
     }
 
     Outcome start() {
+        final Outcome warming = warmUp();
+        if (warming != null) {
+            return warming;
+        }
         final boolean isWriter = context.auth().permission().implies(Permission.APPEND);
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
@@ -131,6 +139,34 @@ final class TransactionRun implements Transaction.Run {
         appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
         return resume();
+    }
+
+    /** Returns null when the commands' index nodes are cached, as far as they can be known in advance. */
+    private @Nullable Outcome warmUp() {
+        final DiskReads reads = context.node().reads();
+        final long started = reads.started();
+        boolean isPending = false;
+        int end = transaction.mayReadLog() ? requests.size() : 0;
+        for (int i = transaction.warmedUp; i < end && work.mayRead(); i++) {
+            final DirectBuffer queued = requests.get(i);
+            isPending |= (queued != null && !new DiskWait(reads).run(() -> warmUp(parse(queued))))
+                    || reads.started() > started;
+            context.request().restart();
+            transaction.warmedUp = isPending ? transaction.warmedUp : i + 1;
+            end = isPending ? Math.min(end, transaction.warmedUp + DiskReads.LOOK_AHEAD) : end;
+        }
+        if (isPending) {
+            context.diskWait().onPending();
+            return Outcome.AFTER_DISK_READ;
+        }
+        return transaction.warmedUp < end ? Outcome.YIELD : null;
+    }
+
+    private void warmUp(final Request request) {
+        final Handler handler = handlers.apply(request.command(), context);
+        if (syntaxError(handler, request) == null) {
+            handler.warmUp(request, context);
+        }
     }
 
     private void onBatchEnded() {
@@ -284,7 +320,7 @@ final class TransactionRun implements Transaction.Run {
         current = current == null ? parse(queued) : current;
         final Result result = blocking == null
                 ? attempt(current, context.node().newResult())
-                : blocking.poll(context.node().newResult());
+                : Prefetch.poll(blocking, context.node().newResult(), context);
         // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
         if (result.value() instanceof CommandError error && error.isLimit()) {
             return abort(DISCARDED + error.text());
@@ -295,6 +331,8 @@ final class TransactionRun implements Transaction.Run {
             current = null;
             blocking = null;
             context.request().restart();
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ) {
+            return Objects.requireNonNullElse(checkLimits(), Outcome.AFTER_DISK_READ);
         } else if (result.outcome() != Outcome.YIELD) {
             return retry(result.outcome());
         }
@@ -309,15 +347,16 @@ final class TransactionRun implements Transaction.Run {
             return result.error(error);
         }
         handler.dropCondition();
-        if (!handler.prefetch(request, context)) {
-            return result.outcome(Outcome.YIELD);
+        final Outcome prefetched = Prefetch.run(handler, request, context);
+        if (prefetched != Outcome.TAKEN) {
+            return result.outcome(prefetched);
         }
         handler.apply(request, context, result);
         if (handler.route(request) == Route.FRESH_READ || request.command() == Command.XREADGROUP) {
             context.node().traffic().countRead();
         }
         blocking = result.value() instanceof Result.Blocking command ? command : null;
-        return blocking == null ? result : blocking.poll(result);
+        return blocking == null ? result : Prefetch.poll(blocking, result, context);
     }
 
     private void collect(final Result result) {

@@ -107,7 +107,15 @@ public interface RecordStream {
         view.wrap(view, offset, length);
     }
 
-    /** Number of reads since startup that may have waited for the disk. */
+    /** Called once. By default, no read needs the disk. */
+    default DiskReads reads() {
+        return new DiskReads();
+    }
+
+    /** Takes over what other threads have read. */
+    default void collectReads() {}
+
+    /** Number of reads since startup that took a system call or another thread. */
     default long diskReads() {
         return 0;
     }

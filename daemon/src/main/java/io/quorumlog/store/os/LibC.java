@@ -25,6 +25,7 @@ public final class LibC {
     static final int O_RDWR = 2;
     static final int FALLOC_FL_KEEP_SIZE = 1;
     static final int FALLOC_FL_PUNCH_HOLE = 2;
+    static final int POSIX_FADV_RANDOM = 1;
     static final int POSIX_FADV_WILLNEED = 3;
     static final int POSIX_FADV_DONTNEED = 4;
     static final int MADV_RANDOM = 1;
@@ -32,6 +33,10 @@ public final class LibC {
     static final int MADV_POPULATE_READ = 22;
     static final int MADV_POPULATE_WRITE = 23;
     private static final int MS_SYNC = 4;
+    private static final int PROT_READ = 1;
+    private static final int MAP_SHARED = 1;
+    private static final int RWF_NOWAIT = 8;
+    static final int EAGAIN = 11;
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
     static final int AT_FDCWD = -100;
     static final int STATX_INO = 0x100;
@@ -176,6 +181,33 @@ public final class LibC {
         }
     }
 
+    /** Maps a file for reading. Returns the address, or -1. */
+    static long mmap(final int descriptor, final long length) {
+        return Functions.MMAP.call(0, length, PROT_READ, MAP_SHARED, descriptor, 0);
+    }
+
+    static void munmap(final long address, final long length) {
+        Functions.MUNMAP.call(address, length);
+    }
+
+    static boolean mincore(final long address, final long length, final long result) {
+        return Functions.MINCORE.call(address, length, result) == 0;
+    }
+
+    /** Reads into one {@code struct iovec}, unless that would wait. Returns the bytes, or the negative error number. */
+    static int preadNoWait(final int descriptor, final long vector, final long offset) {
+        final int count = Functions.PREADV2.call(descriptor, vector, 1, offset, RWF_NOWAIT);
+        return count >= 0
+                ? count
+                : Functions.PREADV2.address == 0
+                        ? -ENOSYS
+                        : -LastError.getInstance().get();
+    }
+
+    static long pageBytes() {
+        return Functions.PAGE_BYTES;
+    }
+
     /** Calls pwrite with a length of 0. */
     static void writeNothing(final int descriptor) {
         Functions.PWRITE.call(descriptor, 0, 0, 0);
@@ -206,6 +238,12 @@ public final class LibC {
         static final Function MSYNC = new Function("msync", true, Type.POINTER, Type.SINT64, Type.SINT);
         static final Function SYNC_FILE_RANGE =
                 new Function("sync_file_range", Type.SINT, Type.SINT64, Type.SINT64, Type.UINT);
+        static final Function MMAP = new Function(
+                Type.POINTER, "mmap", false, Type.POINTER, Type.SINT64, Type.SINT, Type.SINT, Type.SINT, Type.SINT64);
+        static final Function MUNMAP = new Function("munmap", Type.POINTER, Type.SINT64);
+        static final Function MINCORE = new Function("mincore", Type.POINTER, Type.SINT64, Type.POINTER);
+        static final Function PREADV2 =
+                new Function("preadv2", true, Type.SINT, Type.POINTER, Type.SINT, Type.SINT64, Type.SINT);
         static final long PAGE_BYTES = PageManager.getInstance().pageSize();
 
         private Functions() {}
@@ -223,7 +261,7 @@ public final class LibC {
         }
     }
 
-    /** A native function that returns an int. The system may lack the function. */
+    /** A native function, which the system may lack. */
     private static final class Function {
         static final int FAILED = -1;
 
@@ -236,8 +274,12 @@ public final class LibC {
         }
 
         Function(final String name, final boolean savesErrno, final Type... arguments) {
+            this(Type.SINT, name, savesErrno, arguments);
+        }
+
+        Function(final Type result, final String name, final boolean savesErrno, final Type... arguments) {
             address = Library.getDefault().getSymbolAddress(name);
-            signature = CallContext.getCallContext(Type.SINT, arguments, CallingConvention.DEFAULT, savesErrno);
+            signature = CallContext.getCallContext(result, arguments, CallingConvention.DEFAULT, savesErrno);
         }
 
         int call(final long first) {
@@ -260,6 +302,18 @@ public final class LibC {
             return address == 0
                     ? FAILED
                     : (int) invoker.invokeN5(signature, address, first, second, third, fourth, fifth);
+        }
+
+        long call(
+                final long first,
+                final long second,
+                final long third,
+                final long fourth,
+                final long fifth,
+                final long sixth) {
+            return address == 0
+                    ? FAILED
+                    : invoker.invokeN6(signature, address, first, second, third, fourth, fifth, sixth);
         }
     }
 }

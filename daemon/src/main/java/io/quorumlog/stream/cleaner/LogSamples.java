@@ -7,6 +7,7 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.LogOffsets;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamReader;
@@ -111,6 +112,10 @@ public final class LogSamples {
             read(sample, log.offsets().indexAt(sampledTo + nextRandom(spacing)));
             sample.bytes = spacing;
             samples.add(sample);
+        } catch (ReadPending e) {
+            unused.add(sample);
+            taken--; // The same entry is tried again.
+            throw e;
         } catch (DamagedLogException e) {
             unused.add(sample); // Those who need the entry report the damage.
         }

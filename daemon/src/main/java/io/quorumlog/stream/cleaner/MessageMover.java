@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
@@ -82,7 +83,11 @@ final class MessageMover {
             return false;
         }
         index.store(stream, level, list);
-        stream.oldestIndex = oldestMessage.search(stream);
+        try {
+            stream.oldestIndex = oldestMessage.search(stream);
+        } catch (ReadPending e) {
+            stream.oldestIndex = StreamRow.UNKNOWN;
+        }
         writer.store();
         writer.endBatch();
         return true;
@@ -104,15 +109,31 @@ final class MessageMover {
                         oldest);
             }
             if (!isReserved || list.oldest(slot) < target) {
-                hasMoved |= list.count(slot) == 1
-                        ? copy(list, slot, depth)
-                        : moveChild(list, slot, trimmed, oldest, target, depth);
+                try {
+                    hasMoved |= list.count(slot) == 1
+                            ? copy(list, slot, depth)
+                            : moveChild(list, slot, trimmed, oldest, target, depth);
+                } catch (ReadPending e) {
+                    lookAhead(list, slot + 1, target);
+                    if (!isReserved) {
+                        throw e;
+                    }
+                    room = 0; // The move ends with what it has.
+                }
             }
             if (!isReserved) {
                 return false;
             }
         }
         return hasMoved;
+    }
+
+    private void lookAhead(final Pointers list, final int from, final long target) {
+        for (int slot = from; slot < list.size(); slot++) {
+            if (list.oldest(slot) < target) {
+                reader.lookAhead(list.index(slot));
+            }
+        }
     }
 
     private boolean moveChild(

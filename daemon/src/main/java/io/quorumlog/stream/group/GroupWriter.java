@@ -261,7 +261,7 @@ public final class GroupWriter {
         final long first = tree.rankAfter(group.lastId);
         int count = 0;
         for (; count < most && (count == 0 || reader.mayExtendChange()) && (!isTracked || mayAssign()); count++) {
-            tree.find(first + count);
+            tree.iterate(first + count);
             moveTo(tree.id(), entriesReadWith(tree.id(), first + count == tree.first()));
             if (isTracked) {
                 assign(tree.id(), nowMs, 1);

@@ -86,6 +86,12 @@ public final class Pointers {
         set(size++, ms, sequence, index, count, oldest);
     }
 
+    void copy(final Pointers other, final int from, final int to) {
+        size = to - from;
+        values = size * FIELDS > values.length ? new long[size * FIELDS] : values;
+        System.arraycopy(other.values, from * FIELDS, values, 0, size * FIELDS);
+    }
+
     public Pointers addAll(final Pointers other) {
         for (int slot = 0; slot < other.size; slot++) {
             add(other.ms(slot), other.sequence(slot), other.index(slot), other.count(slot), other.oldest(slot));

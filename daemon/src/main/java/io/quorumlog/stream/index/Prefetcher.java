@@ -1,5 +1,7 @@
 package io.quorumlog.stream.index;
 
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.table.WorkBudget;
 
 /**
@@ -13,24 +15,16 @@ public final class Prefetcher {
         done = 0;
     }
 
-    /**
-     * Continues with the same IDs. Returns false if the rest must wait for the next iteration.
-     *
-     * @param withNext whether the command also searches for the message after each ID
-     */
-    public boolean load(final IdList ids, final boolean withNext, final StreamTree tree, final WorkBudget work) {
-        return load(ids, ids.size(), withNext, tree, work);
-    }
-
-    /** The same for the IDs before a position. */
-    public boolean load(
-            final IdList ids, final int end, final boolean withNext, final StreamTree tree, final WorkBudget work) {
+    /** Continues with the same IDs, up to a position. Returns false if the rest must wait for the next iteration. */
+    public boolean load(final IdList ids, final int end, final StreamTree tree, final WorkBudget work) {
         while (done < end) {
-            final StreamId id = ids.get(done++);
-            tree.rankFrom(id);
-            if (withNext) {
-                tree.rankAfter(id);
+            try {
+                tree.rankFrom(ids.get(done));
+            } catch (ReadPending e) {
+                tree.lookAhead(ids, done + 1, Math.min(end, done + DiskReads.LOOK_AHEAD), false);
+                throw e;
             }
+            done++;
             if (!work.mayRead()) {
                 return false; // Also after the last ID, because the request may have further streams.
             }

@@ -4,6 +4,8 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.WorkBudget;
@@ -31,6 +33,7 @@ public final class StreamReader {
     private final WorkBudget budget;
     private final int readsPerSearch;
     private final EntryCursor messages = new EntryCursor(1);
+    private final EntryCursor ahead = new EntryCursor(1);
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
     private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
@@ -78,6 +81,22 @@ public final class StreamReader {
     public LogRecord message(final long index, final boolean isVerified) {
         final boolean isFar = Math.abs(index - messages.index()) > NEAR_ENTRIES;
         return read(messages, index, RecordKind.MESSAGE, isVerified, isFar);
+    }
+
+    public DiskReads reads() {
+        return log.reader().reads();
+    }
+
+    /** Starts to load an entry that will be read soon. */
+    public void lookAhead(final long index) {
+        if (reads().mayLookAhead()) {
+            try {
+                log.reader().moveTo(ahead, index);
+                log.reader().touch(ahead);
+            } catch (ReadPending e) {
+                ahead.seek(0); // The next one must not walk through the same page.
+            }
+        }
     }
 
     /** The node at a log index, valid until the next call. Callers must not modify it. */

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.index;
 
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import java.util.Arrays;
 import org.agrona.ExpandableArrayBuffer;
@@ -19,6 +20,12 @@ public final class StreamTree {
     private final StreamId id = new StreamId();
     private long first;
     private long end;
+    // The consecutive messages around the last one that was iterated, which need no search.
+    private final Pointers leaf = new Pointers();
+    private long leafStart;
+    private long leafEnd;
+    private Pointers foundList = root;
+    private int foundSlot;
 
     public StreamTree(final StreamReader reader) {
         this.reader = reader;
@@ -27,6 +34,7 @@ public final class StreamTree {
     /** To be called when {@link #root} is complete. */
     public StreamTree withTrimmed(final long trimmed) {
         first = trimmed;
+        leafEnd = 0;
         end = root.total();
         return this;
     }
@@ -85,6 +93,8 @@ public final class StreamTree {
                 rank += list.count(slot++);
             }
             if (slot == list.size() || list.count(slot) == 1) {
+                foundList = list;
+                foundSlot = slot;
                 return rank;
             }
             list = reader.node(list.index(slot));
@@ -103,10 +113,85 @@ public final class StreamTree {
             }
             if (list.count(slot) == 1) {
                 id.set(list.ms(slot), list.sequence(slot));
+                foundList = list;
+                foundSlot = slot;
                 return list.index(slot);
             }
             list = reader.node(list.index(slot));
         }
+    }
+
+    /** Like {@link #find}, for a caller that goes on to the neighbors. */
+    public long iterate(final long rank) {
+        if (rank < leafStart || rank >= leafEnd) {
+            enterLeaf(rank);
+        }
+        final int slot = (int) (rank - leafStart);
+        id.set(leaf.ms(slot), leaf.sequence(slot));
+        return leaf.index(slot);
+    }
+
+    private void enterLeaf(final long rank) {
+        find(rank);
+        int from = foundSlot;
+        int to = foundSlot + 1;
+        while (from > 0 && foundList.count(from - 1) == 1) {
+            from--;
+        }
+        while (to < foundList.size() && foundList.count(to) == 1) {
+            to++;
+        }
+        leaf.copy(foundList, from, to);
+        leafStart = rank - (foundSlot - from);
+        leafEnd = leafStart + to - from;
+    }
+
+    /** Starts to load the messages from a rank on, in a direction of 1 or -1. Returns how many lookups that took. */
+    public int lookAhead(final long rank, final int direction, final long count, final int most) {
+        int lookups = 0;
+        for (long done = 0; done < count && lookups < most && reader.reads().mayLookAhead(); lookups++) {
+            try {
+                reader.lookAhead(iterate(rank + direction * done));
+                done++;
+            } catch (ReadPending e) {
+                done += Pointers.MAX_FAN_OUT;
+            }
+        }
+        return lookups;
+    }
+
+    /** Reads the nodes of these messages, and starts all reads that it can before it throws {@link ReadPending}. */
+    public void loadNodes(final long from, final long count) {
+        boolean isPending = false;
+        for (long rank = from;
+                rank < from + count && (!isPending || reader.reads().mayLookAhead()); ) {
+            try {
+                enterLeaf(rank);
+                rank = leafEnd;
+            } catch (ReadPending e) {
+                isPending = true;
+                rank += Pointers.MAX_FAN_OUT;
+            }
+        }
+        if (isPending) {
+            throw ReadPending.INSTANCE;
+        }
+    }
+
+    /** Starts to load the path to each of these IDs, and perhaps its message. Returns how many lookups that took. */
+    public int lookAhead(final IdList ids, final int from, final int to, final boolean withMessages) {
+        int position = from;
+        for (; position < to && reader.reads().mayLookAhead(); position++) {
+            try {
+                final long rank = rankFrom(ids.get(position));
+                if (withMessages && rank < end) {
+                    reader.lookAhead(find(rank));
+                }
+            } catch (ReadPending e) {
+                continue; // That read has started.
+            }
+        }
+        return position - from;
     }
 
     /** The ID of the message that was last found. */
@@ -116,6 +201,9 @@ public final class StreamTree {
 
     /** Whether it has a live message with this ID. */
     public boolean contains(final StreamId wanted) {
-        return rankFrom(wanted) < rankAfter(wanted);
+        final long rank = rankFrom(wanted);
+        return rank < end
+                && foundSlot < foundList.size()
+                && wanted.compare(foundList.ms(foundSlot), foundList.sequence(foundSlot)) == 0;
     }
 }
