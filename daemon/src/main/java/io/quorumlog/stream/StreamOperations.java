@@ -30,6 +30,7 @@ public final class StreamOperations {
     private final StreamWriter writer;
     private final Groups groups;
     private final GroupWriter groupWriter;
+    private final IdList live = new IdList();
 
     StreamOperations(final Streams streams) {
         this.streams = streams;
@@ -98,22 +99,25 @@ public final class StreamOperations {
 
     /** Returns how many of the messages existed. */
     public int deleteMessages(final IdList ids) {
-        int count = 0;
+        // After a removal, the search for a missing ID could enter a node that was not prefetched.
+        live.clear();
+        final StreamTree tree = streams.tree();
         for (int i = 0; i < ids.size(); i++) {
-            final StreamId id = ids.get(i);
-            final StreamTree tree = streams.tree();
-            if (tree.contains(id)) {
-                final long rank = tree.rankFrom(id);
-                if (count++ == 0 && !writer.reserveRemove(ids.size() - i)) {
-                    return NOT_ACCEPTED;
-                }
-                writer.remove(rank, id);
+            if (tree.contains(ids.get(i)) && !live.contains(ids.get(i))) {
+                live.add(ids.get(i));
             }
         }
-        if (count > 0) {
-            writer.store();
+        if (live.size() == 0) {
+            return 0;
         }
-        return count;
+        if (!writer.reserveRemove(live.size())) {
+            return NOT_ACCEPTED;
+        }
+        for (int i = 0; i < live.size(); i++) {
+            writer.remove(streams.tree().rankFrom(live.get(i)), live.get(i));
+        }
+        writer.store();
+        return live.size();
     }
 
     /** Returns how many of the streams existed. */

@@ -1106,7 +1106,25 @@ enum SourceDefect implements KnownMistake {
             Set.of(Frames.OWN_CHECK),
             "command/ReplyPlan.java",
             "neededFrom = index;",
-            "neededFrom = Long.MAX_VALUE;");
+            "neededFrom = Long.MAX_VALUE;"),
+    CATCH_UP_THAT_WAITS_FOR_THE_DISK(
+            "62",
+            "a leader reads old entries for a follower on the event loop",
+            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            30,
+            Set.of("LoopNeverWaits"),
+            "replica/EntrySender.java",
+            "defer(true)",
+            "defer(false)"),
+    REPLY_THAT_SKIPS_A_DEFERRED_MESSAGE(
+            "62",
+            "a reply moves on before a message is read",
+            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            30,
+            Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
+            "command/reply/MessageRange.java",
+            "final long index = tree.iterate(nextRank);",
+            "final long index = tree.iterate(nextRank++); context.streams().reader().message(index, true); nextRank--;");
 
     private static final String PACKAGE = "io/quorumlog/";
 

@@ -56,7 +56,8 @@ final class WriterChecks {
     /** Handles a repeat for which {@link #find} has returned no index. */
     static Result notFound(final long found, final long seq, final CommandContext context, final Result result) {
         if (found == RunSearch.UNFINISHED) {
-            return result.outcome(Outcome.YIELD);
+            context.diskWait().onPending();
+            return result.outcome(Outcome.AFTER_DISK_READ);
         }
         final String error = found == RunSearch.TRIMMED
                 ? trimmed(seq, context)

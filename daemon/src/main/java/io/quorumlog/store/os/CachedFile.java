@@ -2,8 +2,10 @@ package io.quorumlog.store.os;
 
 import com.kenai.jffi.MemoryIO;
 import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
 
 /** Reads what the page cache has of a file, and never waits for the disk. Where the system can't do that, it reads nothing. */
+@NullMarked
 public final class CachedFile implements AutoCloseable {
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
     private static final int PROBED_PAGES = 256;

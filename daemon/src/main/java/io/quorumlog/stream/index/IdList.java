@@ -27,6 +27,15 @@ public final class IdList {
         return view.set(values[2 * position], values[2 * position + 1]);
     }
 
+    public boolean contains(final StreamId id) {
+        for (int i = 0; i < size; i++) {
+            if (id.compare(values[2 * i], values[2 * i + 1]) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public void clear() {
         size = 0;
     }

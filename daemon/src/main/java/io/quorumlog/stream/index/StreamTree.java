@@ -188,7 +188,7 @@ public final class StreamTree {
                     reader.lookAhead(find(rank));
                 }
             } catch (ReadPending e) {
-                continue; // That read has started.
+                // That read has started.
             }
         }
         return position - from;
