@@ -31,6 +31,11 @@ ssize_t pread64(int descriptor, void *target, size_t length, off64_t offset) {
     return ((__typeof__(&pread64))dlsym(RTLD_NEXT, "pread64"))(descriptor, target, length, offset);
 }
 
+/* With $HIDDEN_CACHE, nothing ever appears to be cached, as on ZFS. */
+int mincore(void *address, size_t length, unsigned char *pages) {
+    return getenv("HIDDEN_CACHE") ? -1 : ((__typeof__(&mincore))dlsym(RTLD_NEXT, "mincore"))(address, length, pages);
+}
+
 ssize_t preadv2(int descriptor, const struct iovec *vector, int count, off_t offset, int flags) {
     if (is_slow(descriptor)) {
         if (!(flags & RWF_NOWAIT)) abort();

@@ -25,6 +25,9 @@ public enum Outcome {
     /** Retry when this node is known to be up to date, or has waited too long for that. */
     AFTER_FRESH_READ;
 
+    /** A transaction must reach its time limit even if the disk hangs. */
+    private static final long SLOW_READ_NS = 1_000_000_000;
+
     public static final long POLL_NS = 1_000_000;
 
     /** Whether the next request may run now. */
@@ -51,7 +54,7 @@ public enum Outcome {
             case AFTER_ELECTION -> context.leaderDeadlineNs();
             case YIELD -> context.request().lastAttemptNs + 1;
             case AFTER_DISK_READ ->
-                context.diskWait().isWaiting() ? Long.MAX_VALUE : context.request().lastAttemptNs + 1;
+                context.request().lastAttemptNs + (context.diskWait().isWaiting() ? SLOW_READ_NS : 1);
             case POLL -> context.request().lastAttemptNs + POLL_NS;
             case AFTER_FRESH_READ -> context.freshDeadlineNs();
             default -> Long.MAX_VALUE;

@@ -69,11 +69,12 @@ final class LargeRecords extends ReaderThreads.Read implements AutoCloseable {
         fills += length / ReadCache.EXTENT_BYTES;
         currentPosition = length > current.buffer.capacity() ? RecordStream.NONE : currentPosition;
         final int cached = file.readCached(RecordStream.offset(position), current.ensure(length).buffer, length);
-        currentPosition = cached > 0 || !reads.isDeferring() ? RecordStream.NONE : currentPosition;
+        final boolean defers = threads.mustDefer(file, position);
+        currentPosition = cached > 0 || !defers ? RecordStream.NONE : currentPosition;
         if (cached == length) {
             return;
         }
-        if (!reads.isDeferring()) {
+        if (!defers) {
             reads.onBlocking();
             readWhole(file, position, current, length);
             return;
@@ -83,7 +84,9 @@ final class LargeRecords extends ReaderThreads.Read implements AutoCloseable {
             nextPosition = position;
             nextLength = length;
             next.ensure(length);
-            threads.start(this, file);
+            threads.start(this, file, position);
+        } else if (reserved > 0) {
+            threads.wakeUp();
         }
         throw ReadPending.INSTANCE;
     }

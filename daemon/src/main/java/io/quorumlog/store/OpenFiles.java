@@ -41,6 +41,8 @@ final class OpenFiles {
         private int users = 1;
 
         private long lastUse;
+        /** False where the system does not show what it has cached, as on macOS and ZFS. */
+        private volatile boolean showsCache;
 
         private File(final int number) {
             this.number = number;
@@ -61,6 +63,7 @@ final class OpenFiles {
                 while (bytes.hasRemaining() && source.read(bytes, offset + bytes.position()) >= 0) {
                     // A read may return fewer bytes than requested.
                 }
+                showsCache = Objects.requireNonNull(cached).has(offset);
                 return bytes.position();
             } catch (IOException e) {
                 throw new DamagedLogException(FileCycle.fileName(number) + ": cannot be read: " + IoErrors.of(e), e);
@@ -80,6 +83,10 @@ final class OpenFiles {
                 cached = new CachedFile(path, StoreLayout.BLOCK_BYTES);
             }
             return channel;
+        }
+
+        boolean showsCache() {
+            return showsCache;
         }
 
         void retain() {

@@ -145,7 +145,7 @@ final class ReadCache implements AutoCloseable {
         int length = file.readCached(RecordStream.offset(page), own.buffer, count * PAGE_BYTES) & -PAGE_BYTES;
         if (length > 0) {
             count = length / PAGE_BYTES;
-        } else if (reads.isDeferring()) {
+        } else if (threads.mustDefer(file, page)) {
             load(
                     file,
                     page,
@@ -170,7 +170,7 @@ final class ReadCache implements AutoCloseable {
             if (count == 0) {
                 return;
             }
-            threads.start(newExtent(page, count, settledEnd), file);
+            threads.start(newExtent(page, count, settledEnd), file, page);
             done += count;
         }
     }

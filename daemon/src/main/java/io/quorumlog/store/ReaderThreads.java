@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class ReaderThreads {
     private static final int MAX_THREADS = 16;
     private static final int MAX_READS = 512;
+    private static final int RECENT_READS = 4096;
 
     /** The fields are the reader thread's from {@link #start} until it is done. */
     abstract static class Read {
         private volatile boolean isDone;
+        private long position;
         private OpenFiles.@Nullable File file;
         private @Nullable RuntimeException failure;
 
@@ -36,6 +39,7 @@ final class ReaderThreads {
     private final List<Thread> threads = new ArrayList<>();
     private volatile Runnable wakeUp = () -> {};
     private volatile boolean wasBusy;
+    private final LongHashSet recent = new LongHashSet();
 
     ReaderThreads(final DiskReads reads) {
         this.reads = reads;
@@ -54,7 +58,21 @@ final class ReaderThreads {
         return wasBusy;
     }
 
-    void start(final Read read, final OpenFiles.File file) {
+    /**
+     * Whether a read that has missed must go to a thread. Where the page cache can't be probed, a repeated one does not: the system
+     * still has those bytes, and a step that needs more than this process caches would otherwise never end.
+     */
+    boolean mustDefer(final OpenFiles.File file, final long position) {
+        return reads.isDeferring() && (file.showsCache() || !recent.contains(position));
+    }
+
+    /** Starts an iteration for a reader that waits for no read. */
+    void wakeUp() {
+        wakeUp.run();
+    }
+
+    void start(final Read read, final OpenFiles.File file, final long position) {
+        read.position = position;
         file.retain();
         read.file = file;
         read.failure = null;
@@ -93,6 +111,10 @@ final class ReaderThreads {
         while (!started.isEmpty() && started.getFirst().isDone) {
             final Read read = started.remove();
             Objects.requireNonNull(read.file).release();
+            if (recent.size() == RECENT_READS) {
+                recent.clear();
+            }
+            recent.add(read.position);
             read.finish(read.failure);
             reads.onFinished();
         }

@@ -118,7 +118,7 @@ public final class ReadCommand implements ActiveCommand {
 
     @Override
     public boolean isBlocked() {
-        return state == State.BLOCKED;
+        return state == State.BLOCKED && !(disk.isWaiting() && consensus.nowNs() >= untilNs);
     }
 
     @Override

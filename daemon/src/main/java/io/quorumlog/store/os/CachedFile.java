@@ -15,30 +15,45 @@ public final class CachedFile implements AutoCloseable {
     /** Only for mincore, so it takes no memory. Even RWF_NOWAIT starts a missing read, and may wait for the file's extents. */
     private final long mapping;
 
-    private final long scratch = MEMORY.allocateMemory(PROBED_PAGES, false);
-    private boolean isSupported;
+    private final long scratch = MEMORY.allocateMemory(PROBED_PAGES + 1, false);
+
+    private volatile boolean hasFailed;
+    private boolean hasNoWait = true;
 
     /** Opens the file, which may wait for the disk. */
     public CachedFile(final Path path, final long maxBytes) {
         mappedBytes = maxBytes;
         descriptor = LibC.IS_LINUX ? LibC.open(path, LibC.O_RDONLY) : -1;
         mapping = descriptor < 0 ? -1 : LibC.mmap(descriptor, maxBytes);
-        isSupported = mapping != -1;
+
         LibC.posixFadvise(descriptor, 0, 0, LibC.POSIX_FADV_RANDOM);
     }
 
     /** Returns how many bytes it has read. */
     public int read(final long offset, final long address, final int length) {
         final long cached =
-                isSupported && offset + length <= mappedBytes ? cachedEnd(offset, offset + length) - offset : 0;
+                mapping != -1 && offset + length <= mappedBytes ? cachedEnd(offset, offset + length) - offset : 0;
         if (cached <= 0) {
             return 0;
         }
         MEMORY.putLong(scratch, address);
         MEMORY.putLong(scratch + Long.BYTES, cached);
-        final int count = LibC.preadNoWait(descriptor, scratch, offset);
-        isSupported = count >= 0 || count == -LibC.EAGAIN;
+        int count = LibC.pread(descriptor, scratch, offset, hasNoWait);
+        if (hasNoWait && count < 0 && count != -LibC.EAGAIN) {
+            hasNoWait = false; // On this file system, mincore must do.
+            count = LibC.pread(descriptor, scratch, offset, false);
+            hasFailed = count < 0;
+        }
         return Math.max(0, count);
+    }
+
+    /** Whether {@link #read} would find a byte. Any thread. */
+    public synchronized boolean has(final long offset) {
+        return mapping != -1
+                && !hasFailed
+                && offset < mappedBytes
+                && LibC.mincore(mapping + LibC.pageStart(offset), 1, scratch + PROBED_PAGES)
+                && (MEMORY.getByte(scratch + PROBED_PAGES) & 1) != 0;
     }
 
     private long cachedEnd(final long from, final long to) {

@@ -194,9 +194,9 @@ public final class LibC {
         return Functions.MINCORE.call(address, length, result) == 0;
     }
 
-    /** Reads into one {@code struct iovec}, unless that would wait. Returns the bytes, or the negative error number. */
-    static int preadNoWait(final int descriptor, final long vector, final long offset) {
-        final int count = Functions.PREADV2.call(descriptor, vector, 1, offset, RWF_NOWAIT);
+    /** Reads into one {@code struct iovec}. Returns the bytes, or the negative error number. */
+    static int pread(final int descriptor, final long vector, final long offset, final boolean isNoWait) {
+        final int count = Functions.PREADV2.call(descriptor, vector, 1, offset, isNoWait ? RWF_NOWAIT : 0);
         return count >= 0
                 ? count
                 : Functions.PREADV2.address == 0

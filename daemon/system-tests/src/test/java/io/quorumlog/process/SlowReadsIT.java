@@ -66,4 +66,19 @@ final class SlowReadsIT {
             assertEquals(Set.of("reader"), Set.copyOf(Files.readAllLines(readers)));
         }
     }
+
+    @Test
+    void searchOverLargeEntriesEndsWhereThePageCacheIsHidden() throws IOException {
+        final Map<String, String> environment =
+                new HashMap<>(PreloadedLibrary.build("slow-reads", cluster.directory()));
+        environment.putAll(
+                Map.of("SLOW_READS", cluster.directory().resolve("absent").toString(), "HIDDEN_CACHE", "yes"));
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.start(id, environment));
+        try (RespClient client = cluster.client(cluster.awaitAllCount())) {
+            for (int i = 0; i < 100; i++) {
+                client.call("APPEND", LARGE);
+            }
+            assertEquals(client.call("READ", 0, "COUNT", 1), client.call("READ", "@1", "COUNT", 1));
+        }
+    }
 }
