@@ -210,7 +210,7 @@ public final class EntryIndex {
         long position = from;
         for (long at = fromIndex; at < index; at++) {
             final long before = position;
-            position = next(stream, position, at + 1);
+            position = nextAfterView(stream, position, at + 1);
             if (position == RecordStream.NONE) {
                 throw damaged(stream, before, index, "it does not follow entry " + at);
             }
@@ -225,6 +225,10 @@ public final class EntryIndex {
      */
     long next(final RecordStream stream, final long position, final long index) {
         stream.wrapHeader(position, view);
+        return nextAfterView(stream, position, index);
+    }
+
+    private long nextAfterView(final RecordStream stream, final long position, final long index) {
         long next = stream.next(position, view.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN));
         while (next != RecordStream.NONE) {
             stream.wrapHeader(next, view);

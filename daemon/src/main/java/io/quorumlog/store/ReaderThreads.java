@@ -1,6 +1,7 @@
 package io.quorumlog.store;
 
 import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.store.os.LibC;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ final class ReaderThreads {
     abstract static class Read {
         private volatile boolean isDone;
         private long position;
+        private boolean wakes;
         private OpenFiles.@Nullable File file;
         private @Nullable RuntimeException failure;
 
@@ -79,6 +81,7 @@ final class ReaderThreads {
         read.isDone = false;
         started.add(read);
         reads.onStarted();
+        read.wakes = reads.started() % MAX_THREADS == 0;
         queue.add(read);
         if (threads.size() < Math.min(MAX_THREADS, started.size())) {
             final Thread thread = new Thread(this::work, "reader");
@@ -90,6 +93,7 @@ final class ReaderThreads {
     }
 
     private void work() {
+        LibC.lowerThreadPriority();
         try (NativeBuffer scratch = new NativeBuffer().ensure(ReadCache.EXTENT_BYTES)) {
             while (true) {
                 final Read read = queue.take();
@@ -99,7 +103,10 @@ final class ReaderThreads {
                     read.failure = e;
                 }
                 read.isDone = true;
-                wakeUp.run();
+                // While reads are queued, a later one wakes the event loop.
+                if (queue.isEmpty() || read.wakes) {
+                    wakeUp.run();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // The log is closed.

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class SlotSearch {
-    /** The first step away from the estimated slot: a quarter of a disk page. */
-    private static final int FIRST_STEP = 128;
+    /** The first step away from the estimated slot. */
+    private static final int FIRST_STEP = 16;
 
     private final UnsafeBuffer part = new UnsafeBuffer(0, 0);
     private final FileIndexRecord head = new FileIndexRecord();

@@ -204,6 +204,13 @@ public final class LibC {
                         : -LastError.getInstance().get();
     }
 
+    /** Lets other threads go first. Elsewhere than on Linux, it would apply to the whole process. */
+    public static void lowerThreadPriority() {
+        if (IS_LINUX) {
+            Functions.NICE.call(10);
+        }
+    }
+
     static long pageBytes() {
         return Functions.PAGE_BYTES;
     }
@@ -240,6 +247,7 @@ public final class LibC {
                 new Function("sync_file_range", Type.SINT, Type.SINT64, Type.SINT64, Type.UINT);
         static final Function MMAP = new Function(
                 Type.POINTER, "mmap", false, Type.POINTER, Type.SINT64, Type.SINT, Type.SINT, Type.SINT, Type.SINT64);
+        static final Function NICE = new Function("nice", Type.SINT);
         static final Function MUNMAP = new Function("munmap", Type.POINTER, Type.SINT64);
         static final Function MINCORE = new Function("mincore", Type.POINTER, Type.SINT64, Type.POINTER);
         static final Function PREADV2 =
