@@ -44,6 +44,7 @@ public enum Keyword {
     NOACK,
     NOMKSTREAM,
     NX,
+    OFFSET,
     QUORUMLOG,
     REPLICAS,
     RETRYCOUNT,

@@ -3,6 +3,8 @@ package io.quorumlog.command;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.DiskReads;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** This member's log, as commands read it. A call that needs the disk must be {@linkplain DiskReads#defer deferred}. */
 public interface LogView {
@@ -32,6 +34,10 @@ public interface LogView {
     long termAt(long index);
 
     long lastIndex();
+
+    /** The state before the first entry, until the log is used again. Null while the committed entries still need earlier ones. */
+    @Nullable
+    DirectBuffer snapshot();
 
     /**
      * Moves to the next committed client entry at or after the cursor, checks its checksum, and views it. The cursor

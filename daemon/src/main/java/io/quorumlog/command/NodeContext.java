@@ -14,6 +14,8 @@ public final class NodeContext {
     /** Election timeouts for which a node that forwards lets a stream command wait for a leader. */
     public static final int FAILOVER_TIMEOUTS = 10;
 
+    public final BackupPin backupPin = new BackupPin();
+
     private final Ports ports;
     private final DiskReads reads;
     private final long transferTimeoutNs;

@@ -161,7 +161,7 @@ public final class LogReader {
     }
 
     /** The verified {@code FILE_STATE} of the log's first file, valid until the next call. */
-    FileStateRecord snapshot() {
+    public FileStateRecord snapshot() {
         final int file = entries.oldestFile();
         final long position = RecordStream.position(file, state.files().stateOffset(file));
         stream.wrap(position, record);
@@ -170,11 +170,6 @@ public final class LogReader {
                     stream, position, state.baseIndex() + 1, "the snapshot that precedes it is damaged");
         }
         return snapshot.wrap(record);
-    }
-
-    /** Reads what {@link #copySnapshot} needs. */
-    public void loadSnapshot() {
-        snapshot();
     }
 
     ClientEntrySearch clients() {

@@ -29,6 +29,7 @@ import io.quorumlog.store.directory.LogDirectory;
 import io.quorumlog.store.directory.OpenedLog;
 import io.quorumlog.store.directory.Redundancy;
 import io.quorumlog.store.directory.RemovedMarker;
+import io.quorumlog.store.directory.RestoreMarker;
 import io.quorumlog.store.directory.Scrubber;
 import io.quorumlog.store.os.NativeLibrary;
 import io.quorumlog.store.os.NoSpaceException;
@@ -149,6 +150,7 @@ final class Node {
 
     private void startAndRun() throws IOException, CannotStartException {
         RemovedMarker.check(config.dataDir());
+        RestoreMarker.check(config.dataDir());
         assembly.checkTraceWritable();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();

@@ -97,7 +97,7 @@ final class NodeCommandLine {
         return new ConfigException(
                 given.isEmpty() ? "''" : ConfigException.echo(given),
                 allowed.append(OfflineFlags.VERIFY + ", " + OfflineFlags.DUMP + ", " + OfflineFlags.TRUST_COPY + ", "
-                                + OfflineFlags.SURVIVOR + ", --help, --version")
+                                + OfflineFlags.SURVIVOR + ", " + OfflineFlags.RESTORE + ", --help, --version")
                         .toString());
     }
 
@@ -127,7 +127,8 @@ final class NodeCommandLine {
                         COMMAND + " --node-id ID --cluster MEMBERS [--name value]...",
                         "       " + COMMAND + " --verify [--data-dir DIR]",
                         "       " + COMMAND + " --dump FROM TO [--data-dir DIR]",
-                        "       " + COMMAND + " --survivor [--data-dir DIR] [--cluster-id ID]")
+                        "       " + COMMAND + " --survivor [--data-dir DIR] [--cluster-id ID]",
+                        "       " + COMMAND + " --restore DIR [--list | --before POINT] ...")
                 .description(
                         "Runs one member of a quorumlog cluster in the foreground. Each setting can also be given"
                                 + " as an environment variable, such as QUORUMLOG_NODE_ID for --node-id. Flags"

@@ -85,7 +85,7 @@ final class ReplicaEffects implements RaftEffects {
 
     @Override
     public boolean sendSnapshot(final int to, final StartLog message) {
-        if (!snapshotRead.run(log.reader()::loadSnapshot)) {
+        if (!snapshotRead.run(log.reader()::snapshot)) {
             return false;
         }
         final MutableDirectBuffer target = transport.claim(to, StartLog.LENGTH + maxEntriesBytes);

@@ -6,7 +6,9 @@ import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.raft.Raft;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The log as the clients' sessions see it. */
 @NullMarked
@@ -88,5 +90,10 @@ record ReplicaLogView(ReplicaLog log, Raft raft) implements LogView {
     @Override
     public LogRecord nextEntry(final EntryCursor cursor, final boolean isVerified) {
         return log.reader().nextWhole(cursor, isVerified);
+    }
+
+    @Override
+    public @Nullable DirectBuffer snapshot() {
+        return log.releasedBefore() > log.baseIndex() ? log.reader().snapshot().buffer() : null;
     }
 }

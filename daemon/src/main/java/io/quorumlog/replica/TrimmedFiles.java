@@ -73,12 +73,14 @@ final class TrimmedFiles {
             waitsSinceNs = NOT_WAITING;
             return;
         }
-        final long read = sessions.lowestIndexBeingWritten();
         final boolean isLowOnSpace = (capacity.hasStreams() && capacity.room(DiskUse.MESSAGES) < 0)
                 || disks.isNearlyFull()
                 || disks.isBelowFreeBytes();
         waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
         final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
+        final long read = Math.min(
+                sessions.lowestIndexBeingWritten(),
+                isPatient && !isLowOnSpace ? sessions.node().backupPin.index(nowNs) : Long.MAX_VALUE);
         final int near =
                 raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex(0) == Long.MAX_VALUE
                         ? nearMember(raft, nowNs)

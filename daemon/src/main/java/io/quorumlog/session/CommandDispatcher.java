@@ -131,6 +131,9 @@ final class CommandDispatcher {
         if (prefetched != Outcome.TAKEN) {
             return prefetched;
         }
+        if (command.is(CommandFlag.STARTS_BATCH)) {
+            context.proposer().endBatch();
+        }
         final Result result = handler.apply(request, context, context.node().newResult());
         return route == Route.FRESH_READ && RepeatedRead.isNeeded(command, result, context)
                 ? RepeatedRead.send(request, handler, result, context)

@@ -22,6 +22,7 @@ import io.quorumlog.command.compat.SentinelCommands;
 import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.command.log.AppendCommands;
 import io.quorumlog.command.log.ReadCommand;
+import io.quorumlog.command.log.RecordsCommand;
 import io.quorumlog.command.stream.AckCommand;
 import io.quorumlog.command.stream.AddCommand;
 import io.quorumlog.command.stream.ClaimCommand;
@@ -69,6 +70,7 @@ final class Handlers {
     private final Handler appendIf = new AppendCommands.AppendIf();
     private final Handler last = new AppendCommands.Last();
     private final Handler appendOnce = new AppendOnceCommands();
+    private final Handler records = new RecordsCommand();
     private final Handler add = new AddCommand();
     private final Handler acknowledge = new AckCommand();
     private final Handler trim = new TrimCommand();
@@ -93,6 +95,7 @@ final class Handlers {
             case APPENDONCE, APPENDIFONCE -> appendOnce;
             case WRITER, WRITEREND, OUTCOME -> new WriterCommands();
             case READ, TAIL -> read;
+            case RECORDS -> records;
             case XADD -> add;
             case XACK -> acknowledge;
             case XTRIM -> trim;

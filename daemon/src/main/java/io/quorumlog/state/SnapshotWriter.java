@@ -101,4 +101,20 @@ public final class SnapshotWriter {
         Invariant.check(sections > 0, "a snapshot has no cluster identity");
         return length;
     }
+
+    /** Encodes the same state for another cluster, whose members have never changed. */
+    public SnapshotWriter copy(final FileStateRecord source, final ClusterIdentity cluster) {
+        begin(source.lastClientIndex());
+        cluster(cluster);
+        level(source.level());
+        trimmedBefore(source.trimmedBefore());
+        if (source.checkpointStart() > 0) {
+            checkpointStart(source.checkpointStart());
+            neededFrom(source.neededFrom());
+        }
+        if (source.compaction() > 0) {
+            compaction(source.compaction());
+        }
+        return this;
+    }
 }

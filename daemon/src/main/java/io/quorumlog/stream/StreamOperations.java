@@ -76,6 +76,9 @@ public final class StreamOperations {
 
     /** 0 means never. A time that is not in the future deletes the stream. */
     public boolean expireAt(final long timeMs) {
+        if (timeMs != 0 && timeMs <= streams.nowMs()) {
+            writer.endBatch(); // As before DEL.
+        }
         if (!writer.reserveChange()) {
             return false;
         }

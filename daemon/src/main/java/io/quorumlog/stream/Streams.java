@@ -197,9 +197,7 @@ public final class Streams {
 
     /** Selects the stream in a row of the table. */
     public void selectRow(final Row found) {
-        stream.buffer.putBytes(0, found.buffer(), found.keyOffset(), found.keyLength());
-        stream.keyLength = found.keyLength();
-        stream.decodeValue(found);
+        stream.decode(found);
     }
 
     public boolean isDue(final long expiresAtMs) {

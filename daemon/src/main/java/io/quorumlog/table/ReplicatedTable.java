@@ -133,6 +133,13 @@ public final class ReplicatedTable implements LogListener {
         }
     }
 
+    /** Loads all of it, and waits for the disk. */
+    public void loadOffline() {
+        while (isLoading()) {
+            loadSlice(Long.MAX_VALUE);
+        }
+    }
+
     private void loadSlice(final long most) {
         long applied = 0;
         // The load must outpace the appends, or it would never reach the end of the log.

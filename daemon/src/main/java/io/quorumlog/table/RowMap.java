@@ -2,6 +2,7 @@ package io.quorumlog.table;
 
 import io.quorumlog.codec.record.TableEntry;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -123,6 +124,16 @@ public final class RowMap {
         final int page = pageOfKey();
         final int slot = page(page).search(key, keyLength);
         return moveTo(page, slot >= 0 ? slot + 1 : -slot - 1, row);
+    }
+
+    /** Visits all rows of a type. The visitor must not change the map. */
+    public void forEach(final byte type, final Consumer<Row> visitor) {
+        final Row row = new Row();
+        for (boolean has = findAfter(new UnsafeBuffer(new byte[] {type}), 0, 1, row);
+                has && row.buffer().getByte(row.keyOffset()) == type;
+                has = next(row)) {
+            visitor.accept(row);
+        }
     }
 
     /** Moves {@code row} to the next row. Returns false after the last one. */

@@ -561,4 +561,9 @@ public class FakeLog implements Consensus, LogView, Admin {
     public String largeBatchObstacle() {
         return "larger ones need 512 MiB of memory";
     }
+
+    @Override
+    public DirectBuffer snapshot() {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -15,6 +15,7 @@ import static io.quorumlog.codec.command.CommandFlag.LEADER_ONLY;
 import static io.quorumlog.codec.command.CommandFlag.LONG_REPLY;
 import static io.quorumlog.codec.command.CommandFlag.PIPELINED;
 import static io.quorumlog.codec.command.CommandFlag.SEARCHES;
+import static io.quorumlog.codec.command.CommandFlag.STARTS_BATCH;
 import static io.quorumlog.codec.command.CommandSpec.ANY;
 import static io.quorumlog.codec.command.CommandSpec.arguments;
 
@@ -109,10 +110,14 @@ public enum Command {
             .readsStreams()
             .help("[option ...] STREAMS key id", "reads the messages after an ID or $; BLOCK ms waits for one")),
     XLEN(arguments(1, 1).readsStreams().help("key", "returns the number of a stream's messages")),
-    XTRIM(arguments(3, ANY).changesStreams().help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
-    XDEL(arguments(2, ANY).changesStreams().help("key id ...", "removes messages from a stream")),
+    XTRIM(arguments(3, ANY)
+            .flags(STARTS_BATCH)
+            .changesStreams()
+            .help("key MAXLEN n|MINID id", "removes a stream's oldest messages")),
+    XDEL(arguments(2, ANY).flags(STARTS_BATCH).changesStreams().help("key id ...", "removes messages from a stream")),
     XSETID(arguments(2, ANY).changesStreams().help("key id", "sets a stream's last ID")),
     XGROUP(arguments(1, ANY)
+            .flags(STARTS_BATCH)
             .changesStreams()
             .flags(SEARCHES, GROWS_GROUP)
             .subcommand("CREATE", 3, ANY)
@@ -148,7 +153,7 @@ public enum Command {
             .subcommand("CONSUMERS", 2, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
-    DEL(arguments(1, ANY).changesStreams().help("key ...", "deletes streams")),
+    DEL(arguments(1, ANY).flags(STARTS_BATCH).changesStreams().help("key ...", "deletes streams")),
     SCAN(arguments(1, ANY)
             .readsStreams()
             .help("cursor [MATCH pattern]", "lists a page of streams; the first and last cursor is 0")),
@@ -207,6 +212,10 @@ public enum Command {
             .help(
                     "[auto|on|off]",
                     "returns when the space of deleted messages is reclaimed, or sets it (on the leader)")),
+    RECORDS(arguments(1, 4)
+            .first("from")
+            .needs(Permission.ADMIN)
+            .help("from [OFFSET n] [FRESH]", "returns committed log records, for a backup")),
     HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(arguments(1, ANY)
@@ -226,7 +235,7 @@ public enum Command {
     WAIT(arguments(2, 2).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS)),
     WAITAOF(arguments(3, 3).flags(LEADER_ONLY, LONG_REPLY, AS_IN_REDIS)),
     XCFGSET(arguments(1, ANY).changesStreams()),
-    UNLINK(arguments(1, ANY).changesStreams()),
+    UNLINK(arguments(1, ANY).flags(STARTS_BATCH).changesStreams()),
     EXISTS(arguments(1, ANY).readsStreams()),
     TYPE(arguments(1, 1).readsStreams()),
     DBSIZE(arguments(0, 0).readsStreams()),
@@ -239,9 +248,16 @@ public enum Command {
     TIME(arguments(0, 0)),
     RESET(arguments(0, 0).needs(Permission.NONE).flags(ALLOWED_IN_MULTI, ALLOWED_WHEN_SUBSCRIBED)),
     PERSIST(arguments(1, 1).changesStreams()),
-    FLUSHDB(arguments(0, ANY).level(Level.STREAMS).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
-    FLUSHALL(
-            arguments(0, ANY).level(Level.STREAMS).needs(Permission.ADMIN).flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
+    FLUSHDB(arguments(0, ANY)
+            .flags(STARTS_BATCH)
+            .level(Level.STREAMS)
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
+    FLUSHALL(arguments(0, ANY)
+            .flags(STARTS_BATCH)
+            .level(Level.STREAMS)
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY, AS_IN_REDIS, ENDS_BATCH)),
     SENTINEL(arguments(1, ANY)),
     ROLE(arguments(0, 0).flags(IDENTIFIES_LIBRARY)),
     SUBSCRIBE(arguments(1, ANY).flags(ALLOWED_WHEN_SUBSCRIBED)),

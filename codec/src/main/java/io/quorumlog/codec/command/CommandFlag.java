@@ -10,6 +10,8 @@ public enum CommandFlag {
     CONTROL,
     /** Its change ends an atomic batch. Appends share theirs with the other requests of the iteration. */
     ENDS_BATCH,
+    /** It may delete data, so it starts an atomic batch, and a restore can keep everything before it. */
+    STARTS_BATCH,
     /** Its work depends on the rows that it finds, so it starts only within the iteration's work budget. */
     SEARCHES,
 

@@ -1,10 +1,13 @@
 package io.quorumlog.node.offline;
 
+import io.quorumlog.codec.text.TimeText;
 import io.quorumlog.node.config.ConfigException;
+import io.quorumlog.node.config.NodeConfig;
 import io.quorumlog.node.config.Setting;
 import io.quorumlog.node.config.SettingsReader;
 import io.quorumlog.node.config.WholeNumber;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -19,6 +22,10 @@ public final class OfflineFlags {
     public static final String TRUST_COPY = "--trust-copy";
     public static final String SURVIVOR = "--survivor";
     static final String CLUSTER_ID = "--cluster-id";
+    public static final String RESTORE = "--restore";
+    static final String BEFORE = "--before";
+    static final String LIST = "--list";
+    static final String NO_EXPIRY = "--no-expiry";
 
     private OfflineFlags() {}
 
@@ -52,6 +59,23 @@ public final class OfflineFlags {
                 .type(String.class)
                 .description("with " + SURVIVOR + ": confirm with the old cluster's ID instead of typing it")
                 .build());
+        spec.addOption(OptionSpec.builder(RESTORE)
+                .paramLabel("DIR")
+                .type(String.class)
+                .description(
+                        "make the first member of a new cluster from this backup; takes node-id, cluster and an empty data-dir")
+                .build());
+        spec.addOption(OptionSpec.builder(BEFORE)
+                .paramLabel("POINT")
+                .type(String.class)
+                .description("with " + RESTORE + ": stop before an index, an ISO 8601 time, or a time ago such as 10m")
+                .build());
+        spec.addOption(OptionSpec.builder(NO_EXPIRY)
+                .description("with " + RESTORE + ": let no stream expire")
+                .build());
+        spec.addOption(OptionSpec.builder(LIST)
+                .description("with " + RESTORE + ": only list the possible points, and where streams were deleted")
+                .build());
     }
 
     /**
@@ -63,7 +87,8 @@ public final class OfflineFlags {
         final Path dataDir = settings.dataDir();
         requireTask(flags, WHOLE, DUMP);
         requireTask(flags, CLUSTER_ID, SURVIVOR);
-        final List<String> tasks = Stream.of(SURVIVOR, TRUST_COPY, VERIFY, DUMP)
+        Stream.of(BEFORE, LIST, NO_EXPIRY).forEach(option -> requireTask(flags, option, RESTORE));
+        final List<String> tasks = Stream.of(RESTORE, SURVIVOR, TRUST_COPY, VERIFY, DUMP)
                 .filter(flags::hasMatchedOption)
                 .toList();
         if (tasks.isEmpty()) {
@@ -73,6 +98,9 @@ public final class OfflineFlags {
         if (tasks.size() > 1) {
             throw new ConfigException(task, "can't be combined with " + tasks.get(tasks.size() - 1));
         }
+        if (task.equals(RESTORE)) {
+            return restore(flags, settings);
+        }
         checkSettings(flags, task);
         return switch (task) {
             case SURVIVOR ->
@@ -81,6 +109,29 @@ public final class OfflineFlags {
             case VERIFY -> new OfflineTask.Verify(dataDir);
             default -> dump(dataDir, flags.matchedOptionValue(DUMP, null), flags.hasMatchedOption(WHOLE));
         };
+    }
+
+    /** It accepts all settings, so that the node's usual command line works. */
+    private static OfflineTask restore(final CommandLine.ParseResult flags, final SettingsReader settings) {
+        final Path backup = Path.of(flags.matchedOptionValue(RESTORE, ""));
+        if (flags.hasMatchedOption(LIST)) {
+            return new BackupList(backup);
+        }
+        final String before = flags.matchedOptionValue(BEFORE, Long.toString(Restore.END));
+        final Instant time = TimeText.parse(before, Instant.now());
+        if (time == null && WholeNumber.parse(before) == WholeNumber.NONE) {
+            throw new ConfigException(
+                    BEFORE + " " + ConfigException.echo(before), "must be an index, " + TimeText.EXPECTED);
+        }
+        final NodeConfig config = settings.read();
+        return new Restore(
+                config.dataDir(),
+                backup,
+                time == null ? WholeNumber.parse(before) : Restore.END,
+                time == null ? Restore.END : time.toEpochMilli(),
+                flags.hasMatchedOption(NO_EXPIRY),
+                config.self().id(),
+                config.cluster());
     }
 
     private static void requireTask(final CommandLine.ParseResult flags, final String option, final String task) {

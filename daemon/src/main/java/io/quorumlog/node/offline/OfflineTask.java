@@ -18,9 +18,10 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * A task on the data directory of a stopped node. Only {@link TrustCopy} and {@link Survivor} modify the directory.
+ * A task on the data directory of a stopped node. Only {@link TrustCopy}, {@link Survivor} and {@link Restore} modify the directory.
  */
-public sealed interface OfflineTask permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy, Survivor {
+public sealed interface OfflineTask
+        permits OfflineTask.Verify, OfflineTask.Dump, TrustCopy, Survivor, Restore, BackupList {
     Path dataDir();
 
     /**

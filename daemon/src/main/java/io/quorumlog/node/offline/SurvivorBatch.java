@@ -23,7 +23,7 @@ public final class SurvivorBatch {
     /** Far above any term that the lost members can have reached, so that none of their entries looks like a new one. */
     static final long TERM_JUMP = 1_000_000;
 
-    private static final int FIXED_BYTES =
+    static final int FIXED_BYTES =
             6 * (LogRecord.HEADER_LENGTH + 2 * Long.BYTES) + WriterRegistry.END_ALL_LENGTH + MembersEntry.MAX_LENGTH;
 
     static final int MAX_BYTES = FIXED_BYTES + PeerLimits.MAX_BATCH_BYTES;
@@ -33,9 +33,7 @@ public final class SurvivorBatch {
     /** Raises the term and appends the batch. A blank member stays blank. */
     public static void append(final ReplicaLog log, final MembersEntry members, final long nowMs) {
         final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
-        while (table.isLoading()) {
-            table.onIteration();
-        }
+        table.loadOffline();
         final boolean hasStreams = table.isComplete() && table.rows().count(StreamRow.TYPE) > 0;
         final List<DirectBuffer> endedWriters = EndedWriters.effects(table, log.lastClientIndex());
         log.persistHardState(log.term() + TERM_JUMP, members.members().get(0).id(), log.isBlank());
@@ -43,13 +41,7 @@ public final class SurvivorBatch {
                 + endedWriters.stream()
                         .mapToInt(rows -> LogRecord.HEADER_LENGTH + 2 * Long.BYTES + rows.capacity())
                         .sum());
-        if (log.nextLevel() < Level.MEMBERSHIP) {
-            appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
-        }
-        if (log.nextFirstIndex() <= log.baseIndex()) {
-            // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
-            appendNumber(log, RecordKind.TRIM, log.baseIndex() + 1, Long.BYTES, nowMs);
-        }
+        appendLevelAndTrim(log, nowMs);
         // All writers end, because their acknowledged entries may be lost. Streams stay.
         if (hasStreams) {
             final DirectBuffer effects = WriterRegistry.endAll(log.lastClientIndex());
@@ -65,6 +57,17 @@ public final class SurvivorBatch {
         }
         final byte[] payload = members.encode();
         log.appendEntry(RecordKind.MEMBERS, false, log.term(), nowMs, new UnsafeBuffer(payload), 0, payload.length);
+    }
+
+    /** Both continue a batch. */
+    static void appendLevelAndTrim(final ReplicaLog log, final long nowMs) {
+        if (log.nextLevel() < Level.MEMBERSHIP) {
+            appendNumber(log, RecordKind.LEVEL, Level.MEMBERSHIP, Short.BYTES, nowMs);
+        }
+        if (log.nextFirstIndex() <= log.baseIndex()) {
+            // The entry that trimmed the log is lost. Without one, startup would report the deleted files as damage.
+            appendNumber(log, RecordKind.TRIM, log.baseIndex() + 1, Long.BYTES, nowMs);
+        }
     }
 
     /** The entry that released the deleted files is lost, too. The node removes their messages before it serves streams. */

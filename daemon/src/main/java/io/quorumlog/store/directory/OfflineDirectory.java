@@ -34,6 +34,7 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /** @throws StorageException with a one-line message, if the directory is missing, unreadable or in use by a node */
     public static OfflineDirectory open(final Path directory) {
+        RestoreMarker.check(directory);
         if (!Files.isDirectory(directory)) {
             throw new StorageException("data directory " + directory
                     + (Files.exists(directory) ? ": is a file, not a directory" : ": does not exist"));

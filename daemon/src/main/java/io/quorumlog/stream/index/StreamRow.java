@@ -2,6 +2,7 @@ package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.table.Row;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -130,6 +131,17 @@ public final class StreamRow {
         height = 0;
         oldestIndex = UNKNOWN;
         newest.clear();
+    }
+
+    /** Reads the key too. */
+    public void decode(final Row row) {
+        buffer.putBytes(0, row.buffer(), row.keyOffset(), row.keyLength());
+        keyLength = row.keyLength();
+        decodeValue(row);
+    }
+
+    public byte[] name() {
+        return Arrays.copyOfRange(buffer.byteArray(), NAME_OFFSET, keyLength);
     }
 
     public void decodeValue(final Row row) {

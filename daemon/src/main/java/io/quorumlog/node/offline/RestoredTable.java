@@ -1,0 +1,76 @@
+package io.quorumlog.node.offline;
+
+import static io.quorumlog.node.offline.OfflineTask.line;
+
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.RowAudit;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.OfflineChanges;
+import io.quorumlog.table.ReplicatedTable;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableLimits;
+import io.quorumlog.writer.RestoredWriters;
+import java.io.IOException;
+import java.io.Writer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks the table of a restored log, and appends the changes that the new cluster needs. */
+@NullMarked
+final class RestoredTable {
+    private static final int MAX_NAMED = 100;
+
+    private final OfflineChanges changes;
+    private final boolean clearsExpiry;
+    private final StreamRow stream = new StreamRow();
+    private final long nowMs = System.currentTimeMillis();
+    private final List<String> losses = new ArrayList<>();
+    private long expired;
+    private long messages;
+
+    private RestoredTable(final ReplicaLog log, final boolean clearsExpiry) {
+        changes = new OfflineChanges(log);
+        this.clearsExpiry = clearsExpiry;
+    }
+
+    static void adjust(final ReplicaLog log, final boolean clearsExpiry, final Writer report) throws IOException {
+        final ReplicatedTable table = new ReplicatedTable(log, TableLimits.DEFAULT);
+        table.loadOffline();
+        if (!table.isReady()) {
+            throw new IOException(
+                    "the streams were being repaired at entry " + log.lastIndex() + "; choose a later point");
+        }
+        final RowMap rows = table.rows();
+        final RowAudit audit = RowAudit.of(rows);
+        final RestoredTable restored = new RestoredTable(log, clearsExpiry);
+        rows.forEach(StreamRow.TYPE, restored::visit);
+        RestoredWriters.fence(rows, log.clusterIdLow(), restored.changes);
+        restored.changes.append();
+        line(report, "streams", rows.count(StreamRow.TYPE) + ", with " + restored.messages + " messages");
+        line(report, "groups", audit.groups() + ", with " + audit.pendingMessages() + " pending messages");
+        for (final String loss : restored.losses) {
+            line(report, "expired", loss);
+        }
+        if (restored.expired > 0) {
+            line(
+                    report,
+                    "beware",
+                    restored.expired
+                            + " streams lose expired messages at the start; to keep them, restore again with --no-expiry");
+        }
+    }
+
+    private void visit(final Row row) {
+        stream.decode(row);
+        messages += stream.length;
+        if (stream.expiresAtMs != 0 && clearsExpiry) {
+            stream.expiresAtMs = 0;
+            changes.put(stream.buffer, stream.keyLength, stream.encodeValue());
+        } else if (stream.expiresAtMs != 0 && stream.expiresAtMs <= nowMs && expired++ < MAX_NAMED) {
+            losses.add(BackupList.name(stream) + " at " + Instant.ofEpochMilli(stream.expiresAtMs));
+        }
+    }
+}
