@@ -321,7 +321,7 @@ public final class NodeConnection implements AutoCloseable {
             parsed += parser.consumed();
             return whole ? parser.reply() : null;
         } catch (ReplyParser.MalformedException e) {
-            throw new IOException("not a quorumlog node: " + e.getMessage());
+            throw new IOException("not a quorumlog node: " + e.getMessage(), e);
         }
     }
 

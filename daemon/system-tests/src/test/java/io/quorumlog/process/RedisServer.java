@@ -12,14 +12,21 @@ import java.util.List;
 /** A real Redis, which stores nothing. */
 final class RedisServer implements AutoCloseable {
     /** It is in the package redis-tools, which starts no service. Debian's redis-server is a link to it. */
-    private static final Path PROGRAM = Path.of("/usr/bin/redis-check-rdb");
+    static final Path REDIS_7 = Path.of("/usr/bin/redis-check-rdb");
+
+    static final Path REDIS_8 = Version.ROOT.resolve("target/libraries/redis8/bin/redis-server");
+    static final Path VALKEY = Version.ROOT.resolve("target/libraries/valkey/bin/valkey-server");
 
     private final Process process;
     private final int port = FreePorts.nextRun(1);
 
     RedisServer(final Path directory, final String... options) throws IOException {
-        assertTrue(Files.isExecutable(PROGRAM), "install redis-tools");
-        final Path server = Files.createSymbolicLink(directory.resolve("redis-server"), PROGRAM);
+        this(REDIS_7, directory, options);
+    }
+
+    RedisServer(final Path program, final Path directory, final String... options) throws IOException {
+        assertTrue(Files.isExecutable(program), "install " + program + ", as .ci/run does");
+        final Path server = Files.createSymbolicLink(directory.resolve("redis-server"), program);
         final Path log = directory.resolve("redis.log");
         final List<String> command =
                 new ArrayList<>(List.of(server.toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
@@ -47,5 +54,9 @@ final class RedisServer implements AutoCloseable {
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
+    }
+
+    String url() {
+        return "redis://127.0.0.1:" + port;
     }
 }

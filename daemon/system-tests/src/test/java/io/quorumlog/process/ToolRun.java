@@ -27,7 +27,7 @@ record ToolRun(int status, String output) {
         return run(cluster, Version.TODAY.script("client", arguments), input);
     }
 
-    private static ToolRun run(final ProcessCluster cluster, final ProcessBuilder builder, final String input)
+    static ToolRun run(final ProcessCluster cluster, final ProcessBuilder builder, final String input)
             throws IOException {
         final Path output = cluster.directory().resolve("tool.out");
         builder.environment().put("JAVA_OPTS", "-XX:TieredStopAtLevel=1");

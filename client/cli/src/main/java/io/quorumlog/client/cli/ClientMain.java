@@ -4,6 +4,9 @@ import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.PasswordPrompt;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.codec.text.FileErrors;
+import io.quorumlog.codec.text.ProgressLine;
 import io.quorumlog.tls.TlsFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -13,8 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class ClientMain {
                 new FileInputStream(FileDescriptor.in),
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
-                isTerminal(0) && isTerminal(1),
+                ProgressLine.isTerminal(0) && ProgressLine.isTerminal(1),
                 System.getenv(),
                 PasswordPrompt::ask);
         System.exit(main.run(args));
@@ -90,7 +91,7 @@ public final class ClientMain {
                             output);
                     return 0;
                 }
-                boolean done = run(client, options, words, output);
+                boolean done = run(client, options, access, words, output);
                 output.flush();
                 return done ? 0 : FAILED;
             }
@@ -101,7 +102,9 @@ public final class ClientMain {
         }
     }
 
-    private boolean run(QuorumLogClient client, Options options, List<byte[]> words, Output output) {
+    private boolean run(
+            QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
+            throws Options.Ends {
         CommandRunner runner = new CommandRunner(client, options, errors);
         if (words.isEmpty() && isTerminal) {
             return new Prompt(runner, options, output).run();
@@ -115,9 +118,20 @@ public final class ClientMain {
             return false;
         }
         try {
-            runner.run(words, printer, () -> false);
+            JsonMessages messages = JsonMessages.of(words, options, client, output);
+            if (messages != null) {
+                messages.run(in);
+            } else if (DataCommands.NAMES.contains(CommandRunner.command(words))) {
+                new DataCommands(client, options, access.access(), environment, output).run(texts(words));
+            } else {
+                runner.run(words, printer, () -> false);
+            }
             return true;
-        } catch (QuorumLogException | CommandRunner.CommandFailure e) {
+        } catch (IOException e) {
+            output.flush();
+            errors.line(FileErrors.describe(e));
+            return false;
+        } catch (QuorumLogException | StreamException | CommandRunner.CommandFailure e) {
             output.flush();
             errors.line(CommandRunner.inWords(e));
             return false;
@@ -250,16 +264,5 @@ public final class ClientMain {
             case "appendifonce" -> 4;
             default -> Integer.MAX_VALUE;
         };
-    }
-
-    /** Java tells only whether both ends together are a terminal, and some versions are wrong. */
-    private static boolean isTerminal(int descriptor) {
-        Path link = Path.of("/proc/self/fd/" + descriptor);
-        try {
-            String file = Files.readSymbolicLink(link).toString();
-            return file.startsWith("/dev/pts/") || file.startsWith("/dev/tty") || file.equals("/dev/console");
-        } catch (IOException | UnsupportedOperationException e) {
-            return System.console() != null;
-        }
     }
 }

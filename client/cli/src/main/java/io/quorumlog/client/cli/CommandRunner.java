@@ -40,7 +40,10 @@ final class CommandRunner {
                             "xadd",
                             "xrange",
                             "xrevrange",
-                            "xtail"))
+                            "xtail",
+                            "backup",
+                            "import",
+                            "export"))
             .distinct()
             .toList();
 
@@ -114,6 +117,8 @@ final class CommandRunner {
             case "xrevrange" -> List.of("--raw", "--json");
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
             case "status", "members", "streams", "groups", "consumers", "xpending" -> List.of("--json");
+            case "backup" -> List.of("--full", "--stale", "--verify");
+            case "import", "export" -> List.of("--state", "--match", "--prefix", "--finish");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };
@@ -276,6 +281,8 @@ final class CommandRunner {
             case "auth" ->
                 throw new CommandFailure("nothing was sent: to authenticate, run " + Options.COMMAND
                         + " --user NAME, which prompts for the password");
+            case "backup", "import", "export" ->
+                throw new CommandFailure("run it from the shell: " + Options.COMMAND + " " + command(words));
             case WebCommand.NAME ->
                 throw new CommandFailure("start the console from the shell: " + Options.COMMAND + " web");
             default -> {

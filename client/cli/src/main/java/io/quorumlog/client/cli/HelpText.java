@@ -36,6 +36,8 @@ final class HelpText {
                                      add a message to a stream and print its ID; the ID *
                                      generates one; FIELD -- TEXT takes the rest of the
                                      line as the value
+            xadd STREAM [*] --json   add the messages on standard input, as xrange --json
+                                     prints them; with *, under new IDs
             xrange STREAM [START END] [count N] [--raw | --json]
                                      print the messages between two IDs (- and +: the ends);
                                      --since 10m or --last N may replace START END
@@ -65,6 +67,15 @@ final class HelpText {
                                      that all connected members support; with N, raise it
             compaction [MODE]        print when the space of deleted messages is reclaimed;
                                      with auto, on or off, set it
+            backup DIR [--full] [--stale] | DIR --verify
+                                     copy what is new in the running cluster to DIR;
+                                     --full copies everything again, --stale needs no
+                                     leader, and --verify only checks DIR
+            import URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
+                                     copy new messages from redis[s]://host:port/db;
+                                     --finish also copies groups, and compares both sides
+            export URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
+                                     the same from this cluster to the URL
             web [--port N] [--host H] [--allow-host NAME]
                                      start the web console at http://127.0.0.1:6580
                                      (only as a command-line argument)

@@ -1,13 +1,9 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
-import java.time.DateTimeException;
-import java.time.Duration;
+import io.quorumlog.codec.text.TimeText;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Where read or tail starts: at an index, at a time, or a number of entries before the end.
@@ -18,9 +14,6 @@ import java.util.regex.Pattern;
 record Start(long index, Instant time, long lastEntries) {
     static final String SINCE = "--since";
     static final String LAST = "--last";
-
-    private static final Pattern DURATION = Pattern.compile("(?:[0-9]{1,9}(?:ms|s|m|h|d)){1,5}");
-    private static final Pattern DURATION_PART = Pattern.compile("([0-9]+)(ms|s|m|h|d)");
 
     static Start at(long index) {
         return new Start(index, null, -1);
@@ -70,29 +63,11 @@ record Start(long index, Instant time, long lastEntries) {
     }
 
     static Instant time(String value, Instant now) {
-        if (DURATION.matcher(value).matches()) {
-            Instant time = now;
-            for (Matcher part = DURATION_PART.matcher(value); part.find(); ) {
-                time = time.minus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
-            }
-            return time;
+        Instant time = TimeText.parse(value, now);
+        if (time == null) {
+            throw new CommandRunner.CommandFailure("--since '" + value + "': expected " + TimeText.EXPECTED);
         }
-        try {
-            return OffsetDateTime.parse(value).toInstant();
-        } catch (DateTimeException e) {
-            throw new CommandRunner.CommandFailure("--since '" + value
-                    + "': expected a duration such as 10m or 1h30m, or a time such as 2026-12-24T18:00:00Z");
-        }
-    }
-
-    private static Duration unit(String name) {
-        return switch (name) {
-            case "ms" -> Duration.ofMillis(1);
-            case "s" -> Duration.ofSeconds(1);
-            case "m" -> Duration.ofMinutes(1);
-            case "h" -> Duration.ofHours(1);
-            default -> Duration.ofDays(1);
-        };
+        return time;
     }
 
     /** The index to read from; only if there is no time. */

@@ -4,7 +4,7 @@ package io.quorumlog.client.streams;
 public final class StreamException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    StreamException(String message) {
+    public StreamException(String message) {
         super(message);
     }
 }

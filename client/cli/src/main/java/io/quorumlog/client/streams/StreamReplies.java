@@ -46,7 +46,7 @@ public final class StreamReplies {
         throw unexpected("an integer");
     }
 
-    static boolean isNoStream(Reply reply) {
+    public static boolean isNoStream(Reply reply) {
         return reply instanceof Reply.Failure failure && failure.text().equals("ERR no such key");
     }
 
@@ -54,7 +54,7 @@ public final class StreamReplies {
         return new String(bytes(reply), StandardCharsets.UTF_8);
     }
 
-    static MessageId id(Reply reply) {
+    public static MessageId id(Reply reply) {
         MessageId id = MessageId.parse(text(reply));
         if (id == null) {
             throw unexpected("a message ID");
@@ -70,7 +70,7 @@ public final class StreamReplies {
     }
 
     /** A value in an array of keys and values. */
-    static Reply value(List<Reply> map, String key) {
+    public static Reply value(List<Reply> map, String key) {
         for (int i = 0; i + 1 < map.size(); i += 2) {
             if (text(map.get(i)).equals(key)) {
                 return map.get(i + 1);

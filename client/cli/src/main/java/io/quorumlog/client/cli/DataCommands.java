@@ -1,0 +1,130 @@
+package io.quorumlog.client.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorumlog.client.Member;
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.cli.backup.Backup;
+import io.quorumlog.client.cli.migrate.Migration;
+import io.quorumlog.client.cli.migrate.Server;
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.ServerAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine;
+
+/** Parses and runs backup, import and export. */
+@NullMarked
+record DataCommands(
+        QuorumLogClient client, Options options, Access access, Map<String, String> environment, Output output) {
+    static final List<String> NAMES = List.of("backup", "import", "export");
+
+    private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
+
+    void run(List<String> words) throws Options.Ends, IOException {
+        String command = words.get(0).toLowerCase(Locale.ROOT);
+        CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+        for (String option : CommandRunner.options(command)) {
+            spec.addOption(CommandLine.Model.OptionSpec.builder(option)
+                    .type(List.of("--state", "--match", "--prefix").contains(option) ? String.class : boolean.class)
+                    .build());
+        }
+        spec.addPositional(CommandLine.Model.PositionalParamSpec.builder()
+                .index("0")
+                .required(true)
+                .paramLabel(command.equals("backup") ? "DIR" : "URL")
+                .build());
+        try {
+            CommandLine.ParseResult parsed = new CommandLine(spec)
+                    .setExpandAtFiles(false)
+                    .parseArgs(words.stream().skip(1).toArray(String[]::new));
+            if (command.equals("backup")) {
+                backup(parsed);
+            } else {
+                copy(parsed, command.equals("import"));
+            }
+        } catch (CommandLine.ParameterException | IllegalArgumentException e) {
+            throw Options.wrong(command + ": " + e.getMessage());
+        }
+    }
+
+    private void backup(CommandLine.ParseResult parsed) throws IOException {
+        Backup backup = new Backup(Path.of(parsed.matchedPositionalValue(0, "")), output::line);
+        boolean isStale = parsed.hasMatchedOption("--stale");
+        if (!parsed.hasMatchedOption("--verify")) {
+            backup.run(
+                    nodes(isStale),
+                    access,
+                    Objects.requireNonNullElse(options.timeout(), QuorumLogClient.DEFAULT_TIMEOUT),
+                    parsed.hasMatchedOption("--full"),
+                    isStale);
+        } else if (parsed.matchedOptions().size() == 1) {
+            backup.verify();
+        } else {
+            throw new IllegalArgumentException("--verify only checks an existing backup, and takes no other option");
+        }
+    }
+
+    /** Followers first. A stale backup comes only from the nodes that were named. */
+    private List<ServerAddress> nodes(boolean isStale) {
+        Stream<String> members = isStale
+                ? Stream.of()
+                : client.members().stream()
+                        .sorted(Comparator.comparing(member -> member.role().equals("leader")))
+                        .map(Member::clientAddress);
+        return Stream.concat(members, Stream.of(options.servers()))
+                .flatMap(list -> ServerAddress.parseList(list).stream())
+                .distinct()
+                .toList();
+    }
+
+    private void copy(CommandLine.ParseResult parsed, boolean isImport) throws IOException {
+        Duration timeout = Objects.requireNonNullElse(options.timeout(), COPY_TIMEOUT);
+        try (Server other = Server.ofUrl(parsed.matchedPositionalValue(0, ""), environment, timeout);
+                Server own = new Server("the cluster", this::leader, access, 0, timeout)) {
+            new Migration(
+                            isImport ? other : own,
+                            isImport ? own : other,
+                            bytes(parsed.matchedOptionValue("--match", "*")),
+                            bytes(parsed.matchedOptionValue("--prefix", "")))
+                    .run(
+                            parsed.hasMatchedOption("--state")
+                                    ? Path.of(parsed.matchedOptionValue("--state", ""))
+                                    : null,
+                            parsed.hasMatchedOption("--finish"))
+                    .forEach(output::line);
+        }
+    }
+
+    /** Behind a load balancer, the leader's own address may be unreachable, and any node forwards. */
+    private ServerAddress leader() {
+        List<ServerAddress> nodes = ServerAddress.parseList(
+                client.leader().map(known -> known.clientAddress() + ",").orElse("") + options.servers());
+        return nodes.stream().filter(this::isReachable).findFirst().orElse(nodes.get(0));
+    }
+
+    private boolean isReachable(ServerAddress node) {
+        try {
+            NodeConnection.open(node, access, System.nanoTime() + TimeUnit.SECONDS.toNanos(2))
+                    .close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static String bytes(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorumlog.client.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.quorumlog.client.cli.backup.Directories;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The state file: which streams of the target belong to this copy, and the highest ID that it may have written to each. Lines are
+ * only appended, and flushed before the target changes.
+ */
+final class CopyState implements AutoCloseable {
+    private static final String FINISHED = "finished";
+
+    final Map<String, MessageId> streams = new TreeMap<>();
+
+    private final Path path;
+    private final FileChannel file;
+    private final StringBuilder unsaved = new StringBuilder();
+
+    CopyState(Path path) throws IOException {
+        this.path = path;
+        file = FileChannel.open(path, CREATE, READ, WRITE);
+    }
+
+    void load(String purpose) throws IOException {
+        if (file.tryLock() == null) {
+            throw new IOException("another copy is using " + path);
+        }
+        String header = "quorumlog-copy 1 " + purpose;
+        // Closing another channel would release the lock.
+        BufferedReader lines = new BufferedReader(Channels.newReader(file, ISO_8859_1));
+        long size = file.size();
+        long end = 0;
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            boolean isTorn = end + line.length() >= size;
+            if (end == 0 && !(isTorn ? header.startsWith(line) : header.equals(line))) {
+                throw new IOException(
+                        path
+                                + " is not the state of a copy with these servers, --match and --prefix; use another --state file");
+            }
+            if (isTorn) {
+                break;
+            }
+            if (end > 0) {
+                read(line);
+            }
+            end += line.length() + 1;
+        }
+        file.truncate(end).position(end);
+        unsaved.append(end == 0 ? header + "\n" : "");
+        save();
+        Directories.force(path.toAbsolutePath().getParent());
+    }
+
+    private void read(String line) throws IOException {
+        if (line.equals(FINISHED)) {
+            throw new IOException(
+                    path + " says that this copy is finished; another run would undo the target's changes since");
+        }
+        String[] words = line.split(" ", -1);
+        MessageId id = MessageId.parse(words[0]);
+        if (words.length != 2 || id == null) {
+            throw new IOException(path + " is damaged");
+        }
+        streams.put(URLDecoder.decode(words[1], ISO_8859_1), id);
+    }
+
+    void set(String stream, MessageId id) {
+        if (!id.equals(streams.put(stream, id))) {
+            unsaved.append(id + " " + URLEncoder.encode(stream, ISO_8859_1) + "\n");
+        }
+    }
+
+    void finish() {
+        unsaved.append(FINISHED + "\n");
+        save();
+    }
+
+    void save() {
+        if (unsaved.isEmpty()) {
+            return;
+        }
+        try {
+            Channels.newOutputStream(file).write(unsaved.toString().getBytes(ISO_8859_1));
+            file.force(true);
+            unsaved.setLength(0);
+        } catch (IOException e) {
+            throw new StreamException(path + ": " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorumlog.client.cli.migrate;
+
+import static io.quorumlog.client.streams.StreamReplies.number;
+
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/** Copies and compares one stream's groups. A row of XPENDING is the ID, the consumer, the idle time and the delivery count. */
+final class GroupCopy {
+    // What the comparison has counted.
+    long groups;
+    long pending;
+    long deleted;
+
+    private final RemoteStream source;
+    private final RemoteStream target;
+    private final long added;
+    private boolean lacksPending;
+
+    GroupCopy(RemoteStream source, RemoteStream target, long added) {
+        this.source = source;
+        this.target = target;
+        this.added = added;
+    }
+
+    void copy(boolean hasNack) throws IOException {
+        Server out = target.server();
+        for (RemoteStream.Group old : target.groups(added)) {
+            out.write("XGROUP", "DESTROY", target.key(), old.name());
+        }
+        for (RemoteStream.Group group : source.groups(added)) {
+            out.write(
+                    "XGROUP", "CREATE", target.key(), group.name(), group.lastId(), "ENTRIESREAD", group.entriesRead());
+            for (String consumer : source.consumers(group.name())) {
+                out.write("XGROUP", "CREATECONSUMER", target.key(), group.name(), consumer);
+            }
+            Pages rows = source.pending(group.name());
+            for (List<Reply> row = rows.next(); !row.isEmpty(); ) {
+                List<Reply> delivery = row.subList(1, 4);
+                List<Reply> ids = new ArrayList<>();
+                for (; !row.isEmpty() && row.subList(1, 4).equals(delivery) && ids.size() < 100; row = rows.next()) {
+                    ids.add(row.get(0));
+                }
+                claim(group.name(), ids, delivery, hasNack);
+            }
+        }
+    }
+
+    private void claim(String group, List<Reply> ids, List<Reply> delivery, boolean hasNack) throws IOException {
+        long idleMs = number(delivery.get(1));
+        boolean releases = idleMs < 0 && hasNack;
+        List<Object> words = new ArrayList<>(
+                releases
+                        ? List.of("XNACK", target.key(), group, "FAIL", "IDS", ids.size())
+                        : List.of("XCLAIM", target.key(), group, delivery.get(0), 0));
+        words.addAll(ids);
+        words.addAll(List.of("RETRYCOUNT", number(delivery.get(2)), "FORCE"));
+        words.addAll(releases ? List.of() : List.of(idleMs < 0 ? "TIME" : "IDLE", Math.max(0, idleMs), "JUSTID"));
+        target.server().write(words.toArray());
+    }
+
+    boolean isEqual() throws IOException {
+        List<RemoteStream.Group> wanted = source.groups(added);
+        if (!wanted.equals(target.groups(added))) {
+            return false;
+        }
+        groups = wanted.size();
+        for (RemoteStream.Group group : wanted) {
+            if (!new HashSet<>(target.consumers(group.name())).containsAll(source.consumers(group.name()))
+                    || !hasEqualPending(group.name())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** No command makes the ID of a deleted message pending. */
+    private boolean hasEqualPending(String group) throws IOException {
+        Pages originals = source.pending(group);
+        Pages copies = target.pending(group);
+        List<Reply> copy = copies.next();
+        for (List<Reply> row = originals.next(); !row.isEmpty() && !lacksPending; row = originals.next()) {
+            if (!copy.isEmpty()
+                    && copy.subList(0, 2).equals(row.subList(0, 2))
+                    && copy.get(3).equals(row.get(3))) {
+                pending++;
+                copy = copies.next();
+            } else {
+                deleted++;
+                target.server()
+                        .send(
+                                found -> lacksPending |=
+                                        !StreamReplies.array(found, 0).isEmpty(),
+                                "XRANGE",
+                                target.key(),
+                                row.get(0),
+                                row.get(0));
+            }
+        }
+        target.server().drain();
+        return copy.isEmpty() && !lacksPending;
+    }
+}

@@ -1,0 +1,285 @@
+package io.quorumlog.client.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorumlog.client.UnavailableException;
+import io.quorumlog.client.internal.ReplyParser;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.codec.text.ProgressLine;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** One run of import or export, with ordinary commands. It only reads the source. */
+public final class Migration {
+    private static final int STREAMS_PER_STEP = 256;
+    private static final int MAX_ATTEMPTS = 12;
+
+    /** The two sides of a stream expire at most this far apart. */
+    private static final long EXPIRY_SLACK_MS = 5000;
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private final Server source;
+    private final Server target;
+    private final String pattern;
+    private final String prefix;
+    private final ProgressLine progress = new ProgressLine();
+    private final Set<String> names = new TreeSet<>();
+    private String activity = "copying";
+    private int maxCount = Pages.MAX_COUNT;
+    private boolean hasNack;
+    private long visited;
+
+    // What the comparison has counted.
+    private long messages;
+    private long groups;
+    private long pending;
+    private long deleted;
+
+    public Migration(Server source, Server target, String pattern, String prefix) {
+        this.source = source;
+        this.target = target;
+        this.pattern = pattern;
+        this.prefix = prefix;
+    }
+
+    /** Without a state file, it uses one in the working directory. Returns the summary. */
+    public List<String> run(@Nullable Path stateFile, boolean finishes) throws IOException {
+        source.identify();
+        target.identify();
+        if (source.identity().equals(target.identity())) {
+            throw new IOException("the source and the target are the same cluster");
+        }
+        String purpose = String.join(
+                " ",
+                source.identity(),
+                target.identity(),
+                URLEncoder.encode(pattern, ISO_8859_1),
+                URLEncoder.encode(prefix, ISO_8859_1));
+        Path path = stateFile != null
+                ? stateFile
+                : Path.of("quorumlog-copy-" + Integer.toHexString(purpose.hashCode()) + ".state");
+        List<String> summary = new ArrayList<>();
+        try (progress;
+                CopyState state = new CopyState(path)) {
+            state.load(purpose);
+            retry(() -> {
+                scan();
+                checkNames(state, path);
+            });
+            names.addAll(state.streams.keySet());
+            List<String> all = List.copyOf(names);
+            for (int i = 0; i < all.size(); i += STREAMS_PER_STEP) {
+                List<String> some = all.subList(i, Math.min(all.size(), i + STREAMS_PER_STEP));
+                retry(() -> copyNew(some, state));
+            }
+            summary.add("copied " + visited + " new messages from " + source.name + " to " + target.name
+                    + "; the state is in " + path);
+            if (finishes) {
+                finish(state, summary);
+            } else {
+                summary.add(
+                        "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
+            }
+            retry(() -> summary.addAll(flushAndListOmissions()));
+            if (finishes) {
+                state.finish();
+            }
+        }
+        return summary;
+    }
+
+    private void scan() throws IOException {
+        names.clear();
+        String cursor = "0";
+        do {
+            List<Reply> page = source.list("SCAN", cursor, "MATCH", pattern, "COUNT", 1000, "TYPE", "stream");
+            cursor = Server.text(page.get(0));
+            StreamReplies.array(page.get(1), 0).forEach(name -> names.add(Server.text(name)));
+        } while (!cursor.equals("0"));
+    }
+
+    private void checkNames(CopyState state, Path path) throws IOException {
+        for (String name : names) {
+            String key = prefix + name;
+            if (target.clusterId != null && key.length() > MessageEntry.MAX_NAME_LENGTH) {
+                throw new StreamException("the name of stream " + Server.shown(key) + " exceeds "
+                        + MessageEntry.MAX_NAME_LENGTH + " bytes; rename it, or leave it out with --match");
+            }
+            if (!state.streams.containsKey(name)) {
+                target.send(
+                        count -> {
+                            if (StreamReplies.number(count) > 0) {
+                                throw new StreamException(
+                                        Server.shown(key) + " exists on " + target.name + ", and " + path
+                                                + " does not list it; use --prefix or --match, or the --state of the earlier run");
+                            }
+                        },
+                        "EXISTS",
+                        key);
+            }
+        }
+        target.drain();
+    }
+
+    private StreamCopy copier(String name) {
+        return new StreamCopy(
+                new RemoteStream(source, name), new RemoteStream(target, prefix + name), maxCount, count -> {
+                    visited += count;
+                    if (count > 1 || visited % 1024 == 1) {
+                        progress.show(activity + ": " + visited + " messages");
+                    }
+                });
+    }
+
+    /** Returns the target's last ID, and fails if this copy has not written that. */
+    private MessageId ownLastId(String name, CopyState state) throws IOException {
+        RemoteStream.Counters found = copier(name).target().counters();
+        if (found != null && found.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
+            throw new StreamException("another client has added messages to " + Server.shown(prefix + name) + " on "
+                    + target.name + "; delete that stream there to copy it again");
+        }
+        return found == null ? MessageId.ZERO : found.lastId();
+    }
+
+    private void copyNew(List<String> some, CopyState state) throws IOException {
+        List<Step> copies = new ArrayList<>();
+        for (String name : some) {
+            StreamCopy stream = copier(name);
+            MessageId after = ownLastId(name, state);
+            RemoteStream.Counters wanted = stream.source().counters();
+            MessageId last = wanted != null && wanted.lastId().isAfter(after) ? wanted.lastId() : after;
+            state.set(name, last);
+            copies.add(() -> stream.copy(after, last));
+        }
+        state.save();
+        for (Step copy : copies) {
+            copy.run();
+        }
+        target.drain();
+    }
+
+    private void finish(CopyState state, List<String> summary) throws IOException {
+        activity = "comparing";
+        visited = 0;
+        retry(() -> hasNack = target.attempt("XNACK", "", "", "FAIL", "IDS", 1, 1) instanceof Reply.Failure failure
+                && failure.code().equals("NOGROUP"));
+        for (String name : names) {
+            retry(() -> finishStream(name, state));
+        }
+        retry(this::scan);
+        names.addAll(state.streams.keySet());
+        for (String name : List.copyOf(names)) {
+            progress.show("comparing: " + groups + " groups");
+            retry(() -> prove(name));
+        }
+        summary.add("finished: both sides have the same " + names.size() + " streams, " + messages + " messages, "
+                + groups + " groups and " + pending + " pending messages");
+        if (deleted > 0) {
+            summary.add("not copied: " + deleted + " pending IDs of deleted messages");
+        }
+    }
+
+    private void finishStream(String name, CopyState state) throws IOException {
+        StreamCopy stream = copier(name);
+        ownLastId(name, state);
+        RemoteStream.Counters wanted = stream.source().counters();
+        if (wanted == null) {
+            if (stream.target().counters() != null) {
+                target.call("DEL", prefix + name);
+            }
+            return;
+        }
+        if (wanted.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
+            throw new StreamException(changed(stream.source()));
+        }
+        stream.finish(wanted);
+        new GroupCopy(stream.source(), stream.target(), wanted.added()).copy(hasNack);
+        target.drain();
+        long ttlMs = stream.source().ttlMs();
+        target.call(
+                ttlMs == -1 ? new Object[] {"PERSIST", prefix + name} : new Object[] {"PEXPIRE", prefix + name, ttlMs});
+    }
+
+    private void prove(String name) throws IOException {
+        RemoteStream original = copier(name).source();
+        RemoteStream copy = copier(name).target();
+        RemoteStream.Counters wanted = original.counters();
+        RemoteStream.Counters found = copy.counters();
+        long ttlMs = original.ttlMs();
+        long copiedTtlMs = copy.ttlMs();
+        boolean expiresAlike = (ttlMs == -1) == (copiedTtlMs == -1) && Math.abs(ttlMs - copiedTtlMs) < EXPIRY_SLACK_MS;
+        if (wanted == null ? found == null || (expiresAlike && ttlMs != -1) : expiresAlike && copiedTtlMs == -2) {
+            names.remove(name);
+            return;
+        }
+        GroupCopy compared = new GroupCopy(original, copy, wanted == null ? 0 : wanted.added());
+        if (wanted == null || !wanted.equals(found) || !expiresAlike || !compared.isEqual()) {
+            throw new StreamException(changed(original));
+        }
+        messages += wanted.length();
+        groups += compared.groups;
+        pending += compared.pending;
+        deleted += compared.deleted;
+    }
+
+    static String changed(RemoteStream stream) {
+        return "stream " + Server.shown(stream.key())
+                + " has changed during the copy; stop its producers and consumers, and run --finish again";
+    }
+
+    private List<String> flushAndListOmissions() throws IOException {
+        List<String> lines = new ArrayList<>();
+        long others = StreamReplies.number(source.call("DBSIZE")) - names.size();
+        if (others > 0) {
+            lines.add("not copied: " + others + " keys that are not streams, or do not match");
+        }
+        if (!source.otherDatabases.isEmpty()) {
+            lines.add("not copied: " + String.join(", ", source.otherDatabases));
+        }
+        lines.add("not copied: consumers' idle times, idempotent IDs and their settings"
+                + (source.clusterId == null ? "" : ", plain entries, writers"));
+        if (target.clusterId == null && target.attempt("WAITAOF", 1, 0, 0) instanceof Reply.Failure) {
+            lines.add("not flushed: " + target.name + " has no append-only file or no WAITAOF; run SAVE there");
+        }
+        return lines;
+    }
+
+    private void retry(Step step) throws IOException {
+        for (int attempt = 0; ; attempt++) {
+            try {
+                if (attempt > 0) {
+                    source.identify();
+                    target.identify();
+                }
+                step.run();
+                maxCount = Pages.MAX_COUNT;
+                return;
+            } catch (IOException | UnavailableException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw new IOException(e.getMessage() + "; run this again to continue", e);
+                }
+                // A page has exceeded the limit on a reply.
+                maxCount =
+                        e.getCause() instanceof ReplyParser.MalformedException ? Math.max(1, maxCount / 32) : maxCount;
+                source.close();
+                target.close();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100L * attempt));
+            }
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package io.quorumlog.client.cli.migrate;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorumlog.client.internal.Access;
+import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.ReplyParser;
+import io.quorumlog.client.internal.Requests;
+import io.quorumlog.client.internal.ServerAddress;
+import io.quorumlog.client.internal.StatusText;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import io.quorumlog.tls.TlsFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One side of a copy. An {@link IOException} may pass if the step is repeated; a {@link StreamException} will not. */
+public final class Server implements AutoCloseable {
+    private static final int WINDOW = 4096;
+    private static final int SEND_BYTES = 64 * 1024;
+    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Failovers, and streams that have changed under a step. */
+    private static final Pattern PASSING =
+            Pattern.compile("NOLEADER|NOTLEADER|UNCERTAIN|LOADING|CONFLICT|NOGROUP|ERR no such key");
+
+    private record Awaited(Object command, Object key, Consumer<Reply> action) {}
+
+    final String name;
+
+    private final Supplier<ServerAddress> address;
+    private final Access access;
+    private final int database;
+    private final long timeoutNs;
+    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
+    private @Nullable NodeConnection connection;
+
+    /** Null unless it is a quorumlog cluster. */
+    @Nullable
+    String clusterId;
+
+    List<String> otherDatabases = List.of();
+
+    public Server(String name, Supplier<ServerAddress> address, Access access, int database, Duration timeout) {
+        this.name = name;
+        this.address = address;
+        this.access = access;
+        this.database = database;
+        timeoutNs = timeout.toNanos();
+    }
+
+    /** Parses {@code redis[s]://[user[:password]@]host[:port][/database]}. */
+    public static Server ofUrl(String url, Map<String, String> environment, Duration timeout) throws IOException {
+        Matcher parts = Pattern.compile(
+                        "(?:redis|valkey)(s?)://(?:([^:]*)(?::(.*))?@)?([^:/@\\[]+|\\[.+])(?::([0-9]{1,5}))?(?:/([0-9]{1,5})?)?")
+                .matcher(url);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("the URL must be redis[s]://[user@]host[:port][/database]");
+        }
+        String user = decoded(parts.group(2), "default");
+        String password = decoded(parts.group(3), environment.getOrDefault("QUORUMLOG_REDIS_PASSWORD", ""));
+        if (password.isEmpty() && !user.equals("default")) {
+            throw new IllegalArgumentException("the URL's user needs a password: set QUORUMLOG_REDIS_PASSWORD");
+        }
+        Access access = password.isEmpty() ? Access.ANONYMOUS : Access.ANONYMOUS.withUser(user, password);
+        if (!parts.group(1).isEmpty()) {
+            Function<String, @Nullable Path> file =
+                    kind -> Optional.ofNullable(environment.get("QUORUMLOG_REDIS_TLS_" + kind))
+                            .map(Path::of)
+                            .orElse(null);
+            access = access.withTls(new TlsFiles(file.apply("CERT"), file.apply("KEY"), file.apply("CA")));
+        }
+        ServerAddress address = ServerAddress.parseList(parts.group(4) + ":" + decoded(parts.group(5), "6379"))
+                .get(0);
+        int database = Integer.parseInt(decoded(parts.group(6), "0"));
+        return new Server(address + "/" + database, () -> address, access, database, timeout);
+    }
+
+    private static String decoded(@Nullable String part, String otherwise) {
+        return part == null || part.isEmpty() ? otherwise : URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
+    }
+
+    /** Finds out what it is. */
+    void identify() throws IOException {
+        call("PING");
+        Map<String, String> info =
+                attempt("INFO") instanceof Reply.Bulk text ? StatusText.values(text.text()) : Map.of();
+        String id = info.containsKey("commit_index") ? info.get("cluster_id") : null;
+        if (clusterId != null && !clusterId.equals(id)) {
+            throw new StreamException(name + " now belongs to another cluster");
+        }
+        clusterId = id;
+        otherDatabases = info.keySet().stream()
+                .filter(key -> key.matches("db[0-9]+") && !key.equals("db" + database))
+                .sorted()
+                .toList();
+    }
+
+    String identity() {
+        return clusterId != null ? clusterId : name;
+    }
+
+    /** Pipelines a command. The action must not use this server. */
+    void send(Consumer<Reply> action, Object... words) throws IOException {
+        encode(words);
+        awaited.add(new Awaited(words[0], words[Math.min(1, words.length - 1)], action));
+        if (awaited.size() >= WINDOW) {
+            drainTo(WINDOW / 2);
+        }
+    }
+
+    void write(Object... words) throws IOException {
+        send(reply -> {}, words);
+    }
+
+    void drain() throws IOException {
+        drainTo(0);
+    }
+
+    private void drainTo(int left) throws IOException {
+        while (awaited.size() > left) {
+            Awaited next = awaited.remove();
+            next.action.accept(checked(receive(), next.command, next.key));
+        }
+    }
+
+    Reply call(Object... words) throws IOException {
+        return checked(attempt(words), words);
+    }
+
+    List<Reply> list(Object... words) throws IOException {
+        return StreamReplies.array(call(words), 0);
+    }
+
+    /** Returns an error like any other reply. */
+    Reply attempt(Object... words) throws IOException {
+        encode(words);
+        drain();
+        return receive();
+    }
+
+    Reply checked(Reply reply, Object... words) throws IOException {
+        if (reply instanceof Reply.Failure failure) {
+            String text = name + " answered " + words[0]
+                    + (words.length > 1 && words[1] instanceof String key && !key.equals(words[0])
+                            ? " " + shown(key)
+                            : "")
+                    + " with " + failure.text();
+            if (PASSING.matcher(failure.text()).lookingAt()) {
+                throw new IOException(text);
+            }
+            throw new StreamException(text + (failure.code().equals("NOAUTH") ? " Set QUORUMLOG_REDIS_PASSWORD." : ""));
+        }
+        if (words[0].equals("EXEC")) {
+            for (Reply each : StreamReplies.array(reply, 0)) {
+                checked(each, "XADD");
+            }
+        }
+        return reply;
+    }
+
+    private void encode(Object... words) throws IOException {
+        byte[][] bytes = new byte[words.length][];
+        Arrays.setAll(
+                bytes,
+                i -> words[i] instanceof Reply.Bulk bulk
+                        ? bulk.bytes()
+                        : words[i].toString().getBytes(ISO_8859_1));
+        unsent.writeBytes(Requests.of(bytes));
+        if (unsent.size() >= SEND_BYTES) {
+            try {
+                flush();
+            } catch (IOException e) {
+                throw failed(e);
+            }
+        }
+    }
+
+    private NodeConnection flush() throws IOException {
+        if (connection == null) {
+            connection = NodeConnection.open(address.get(), access, System.nanoTime() + CONNECT_NS);
+            if (database != 0) {
+                connection.send(Requests.of("SELECT", Integer.toString(database)), System.nanoTime() + timeoutNs);
+                checked(connection.receive(System.nanoTime() + timeoutNs), "SELECT");
+            }
+        }
+        if (unsent.size() > 0) {
+            connection.send(unsent.toByteArray(), System.nanoTime() + timeoutNs);
+            unsent.reset();
+        }
+        return connection;
+    }
+
+    private Reply receive() throws IOException {
+        try {
+            return flush().receive(System.nanoTime() + timeoutNs);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private IOException failed(IOException e) {
+        return new IOException(
+                name + ": " + (e.getCause() instanceof ReplyParser.MalformedException cause ? cause : e).getMessage(),
+                e.getCause());
+    }
+
+    static String text(Reply reply) {
+        return new String(StreamReplies.bytes(reply), ISO_8859_1);
+    }
+
+    /** A name for a message. */
+    static String shown(String name) {
+        return "'" + new String(name.getBytes(ISO_8859_1), UTF_8).replaceAll("\\p{Cc}", "?") + "'";
+    }
+
+    /** The next command connects again. */
+    @Override
+    public void close() {
+        if (connection != null) {
+            connection.close();
+        }
+        connection = null;
+        unsent.reset();
+        awaited.clear();
+    }
+}
