@@ -20,7 +20,7 @@ record NetDescriptors(int clients, int unidentifiedPeers) {
 
     // Above a small limit, a share of the descriptors keeps more log files open for readers.
     private static final int SMALL_LIMIT = 1024;
-    private static final int FILES_SHARE = 64;
+    private static final int FILES_SHARE = 16;
     private static final int MAX_FURTHER_FILES = 2048;
 
     /** Reserved for the HTTP port and its connections. */

@@ -29,8 +29,11 @@ final class OpenFiles {
             Math.min(
                     1024,
                     ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                            ? system.getMaxFileDescriptorCount() / 128
+                            ? 8 + (system.getMaxFileDescriptorCount() - 1024) / 32
                             : 0));
+
+    /** More than one search visits. With fewer, it could close its own files forever. */
+    private static final int MANY_FILES = 64;
 
     /** One file. Only {@link #read} may run on other threads. */
     final class File {
@@ -41,8 +44,6 @@ final class OpenFiles {
         private int users = 1;
 
         private long lastUse;
-        /** False where the system does not show what it has cached, as on macOS and ZFS. */
-        private volatile boolean showsCache;
 
         private File(final int number) {
             this.number = number;
@@ -63,7 +64,9 @@ final class OpenFiles {
                 while (bytes.hasRemaining() && source.read(bytes, offset + bytes.position()) >= 0) {
                     // A read may return fewer bytes than requested.
                 }
-                showsCache = Objects.requireNonNull(cached).has(offset);
+                if (!showsCache && Objects.requireNonNull(cached).has(offset)) {
+                    showsCache = true;
+                }
                 return bytes.position();
             } catch (IOException e) {
                 throw new DamagedLogException(FileCycle.fileName(number) + ": cannot be read: " + IoErrors.of(e), e);
@@ -86,7 +89,7 @@ final class OpenFiles {
         }
 
         boolean showsCache() {
-            return showsCache;
+            return showsCache && (cached != null || MAX_FILES >= MANY_FILES);
         }
 
         void retain() {
@@ -105,6 +108,9 @@ final class OpenFiles {
     private final Int2ObjectHashMap<File> files = new Int2ObjectHashMap<>();
     private int openCount;
     private long uses;
+
+    /** Stays false where the system does not show what it has cached, as on macOS and ZFS. */
+    private volatile boolean showsCache;
 
     OpenFiles(final Path directory) {
         this.directory = directory;

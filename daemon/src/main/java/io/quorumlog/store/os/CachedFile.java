@@ -17,7 +17,6 @@ public final class CachedFile implements AutoCloseable {
 
     private final long scratch = MEMORY.allocateMemory(PROBED_PAGES + 1, false);
 
-    private volatile boolean hasFailed;
     private boolean hasNoWait = true;
 
     /** Opens the file, which may wait for the disk. */
@@ -42,7 +41,6 @@ public final class CachedFile implements AutoCloseable {
         if (hasNoWait && count < 0 && count != -LibC.EAGAIN) {
             hasNoWait = false; // On this file system, mincore must do.
             count = LibC.pread(descriptor, scratch, offset, false);
-            hasFailed = count < 0;
         }
         return Math.max(0, count);
     }
@@ -50,7 +48,7 @@ public final class CachedFile implements AutoCloseable {
     /** Whether {@link #read} would find a byte. Any thread. */
     public synchronized boolean has(final long offset) {
         return mapping != -1
-                && !hasFailed
+                && LibC.hasPread()
                 && offset < mappedBytes
                 && LibC.mincore(mapping + LibC.pageStart(offset), 1, scratch + PROBED_PAGES)
                 && (MEMORY.getByte(scratch + PROBED_PAGES) & 1) != 0;

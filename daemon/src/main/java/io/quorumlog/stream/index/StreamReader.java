@@ -90,6 +90,7 @@ public final class StreamReader {
     /** Starts to load an entry that will be read soon. */
     public void lookAhead(final long index) {
         if (reads().mayLookAhead()) {
+            budget.addReads(1);
             try {
                 log.reader().moveTo(ahead, index);
                 log.reader().touch(ahead);
