@@ -588,6 +588,53 @@ tests:
               stream: orders
               group: stopped
             exp_annotations:
-              summary: The lag of group stopped of stream orders is 4 and does not fall
+              summary: Group stopped of stream orders gets no messages, and its lag is 4
       - eval_time: 19m
         alertname: QuorumlogGroupStuck
+
+  - name: dead consumers under a periodic XTRIM
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_lag_messages{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "20 25 20 25 20 25 20 25 20 25 20 25 20 25 20 25 20 25 20 25 20 25"
+      - series: quorumlog_group_deliveries_total{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "7x21"
+      - series: quorumlog_group_trimmed_unread_total{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "0+5x21"
+      - series: quorumlog_group_dead_letters_total{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "0x10 1x10"
+      - series: quorumlog_group_oldest_pending_age_seconds{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "300+60x21"
+    alert_rule_test:
+      - eval_time: 0m
+        alertname: QuorumlogGroupStuck
+      - eval_time: 20m
+        alertname: QuorumlogGroupStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Group g of stream s gets no messages, and its lag is 20
+      - eval_time: 0m
+        alertname: QuorumlogGroupOldPending
+      - eval_time: 20m
+        alertname: QuorumlogGroupOldPending
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Group g of stream s has a pending message that is over 15 minutes old
+      - eval_time: 0m
+        alertname: QuorumlogGroupDeadLetters
+      - eval_time: 20m
+        alertname: QuorumlogGroupDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Group g of stream s has new dead letters
+      - eval_time: 0m
+        alertname: QuorumlogGroupTrimmedUnread
+      - eval_time: 20m
+        alertname: QuorumlogGroupTrimmedUnread
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Messages of stream s were removed before group g got them

@@ -156,15 +156,45 @@ groups:
           summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has a backlog of {{ $value | humanize }} messages"
 
       - alert: QuorumlogGroupStuck
-        # The lag of a quiet or capped stream may never be large. The function resets counts how often the lag fell.
+        # Trimming lowers the lag too, so only deliveries are progress. The lag decides where a group has no such series.
         expr: |
           max by (job, stream, group) (last_over_time(quorumlog_group_lag_messages[2m])) > 0
-          and max by (job, stream, group) (resets(quorumlog_group_lag_messages[5m])) == 0
+          and (
+            max by (job, stream, group) (changes(quorumlog_group_deliveries_total[5m]))
+            or max by (job, stream, group) (resets(quorumlog_group_lag_messages[5m]))
+          ) == 0
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "The lag of group {{ $labels.group }} of stream {{ $labels.stream }} is {{ $value | humanize }} and does not fall"
+          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} gets no messages, and its lag is {{ $value | humanize }}"
+
+      - alert: QuorumlogGroupOldPending
+        expr: max by (job, stream, group) (last_over_time(quorumlog_group_oldest_pending_age_seconds[2m])) > 900
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has a pending message that is over 15 minutes old"
+
+      - alert: QuorumlogGroupDeadLetters
+        # The counters are replicated, so this also sees a rise across a failover.
+        expr: |
+          max by (job, stream, group) (quorumlog_group_dead_letters_total)
+          > min by (job, stream, group) (min_over_time(quorumlog_group_dead_letters_total[15m]))
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has new dead letters"
+
+      - alert: QuorumlogGroupTrimmedUnread
+        expr: |
+          max by (job, stream, group) (quorumlog_group_trimmed_unread_total)
+          > min by (job, stream, group) (min_over_time(quorumlog_group_trimmed_unread_total[15m]))
+        labels:
+          severity: critical
+        annotations:
+          summary: "Messages of stream {{ $labels.stream }} were removed before group {{ $labels.group }} got them"
 
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.

@@ -19,7 +19,19 @@ public enum DiskUse {
             case XADD -> MESSAGES;
             // MULTI stands for a transaction's appends.
             case XREADGROUP, XCLAIM, XAUTOCLAIM, APPEND, APPENDIF, APPENDONCE, APPENDIFONCE, MULTI -> DELIVERIES;
-            case XACK, XDEL, XGROUP, XSETID, XCFGSET, EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST -> UPDATES;
+            case XACK,
+                    XNACK,
+                    XACKDEL,
+                    XDELEX,
+                    XDEL,
+                    XGROUP,
+                    XSETID,
+                    XCFGSET,
+                    EXPIRE,
+                    PEXPIRE,
+                    EXPIREAT,
+                    PEXPIREAT,
+                    PERSIST -> UPDATES;
             default -> DELETIONS;
         };
     }

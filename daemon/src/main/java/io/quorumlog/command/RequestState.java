@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.index.Prefetcher;
+import io.quorumlog.stream.index.StreamId;
 import java.util.List;
 
 /**
@@ -10,6 +11,9 @@ import java.util.List;
  */
 public final class RequestState {
     private final Prefetcher prefetcher = new Prefetcher();
+
+    /** The last message that a trim in parts has examined. Another leader starts again. */
+    public final StreamId examined = new StreamId();
 
     boolean isRetry;
     long firstSeenNs;
@@ -113,5 +117,6 @@ public final class RequestState {
         changedParts = 0;
         resumed = List.of();
         prefetcher.reset();
+        examined.set(0, 0);
     }
 }

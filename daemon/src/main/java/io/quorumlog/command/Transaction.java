@@ -163,6 +163,8 @@ public final class Transaction {
         hasLongReply |= command.is(CommandFlag.LONG_REPLY);
         mayReadLog |= hasLongReply
                 || command == Command.XDEL
+                || command == Command.XNACK
+                || command == Command.XGROUP
                 || command == Command.XTRIM
                 || (command == Command.XADD && (Keyword.MINID.isAt(request, 2) || Keyword.MINID.isAt(request, 3)));
         commands++;

@@ -7,6 +7,8 @@ import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Writes what a node tells of itself in Prometheus' text format. Durations are in seconds, sizes in bytes. What is not
@@ -24,6 +26,9 @@ public final class MetricsText {
 
     /** For the labels of all listed groups, because a METRICS reply is queued whole. Any three groups fit. */
     private static final int GROUP_LABEL_BYTES = 8 * 1024;
+
+    /** The same for the four further series per group. */
+    private static final int DETAIL_LABEL_BYTES = 2560;
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
     private String name; // of the metric whose samples are being written
@@ -196,27 +201,38 @@ public final class MetricsText {
         single("groups_lag_messages", GAUGE, "On the leader: the lag of all groups together.", all.lag());
         single("groups_pending_messages", GAUGE, "On the leader: pending messages of all groups.", all.pending());
         final List<GroupLags.Group> groups = all.largest();
-        final List<String> labels = labelsThatFit(groups);
+        final List<String> labels = labelsThatFit(groups, GROUP_LABEL_BYTES);
         if (labels.isEmpty()) {
             return;
         }
+        final Consumer<ToLongFunction<GroupLags.Group>> samples = value -> {
+            for (int i = 0; i < labels.size(); i++) {
+                sample(labels.get(i), value.applyAsLong(groups.get(i)));
+            }
+        };
         metric("group_lag_messages", GAUGE, "On the leader: messages that the group has yet to receive.");
-        for (int i = 0; i < labels.size(); i++) {
-            sample(labels.get(i), groups.get(i).lag());
-        }
+        samples.accept(GroupLags.Group::lag);
         metric("group_pending_messages", GAUGE, "On the leader: messages that the group has yet to acknowledge.");
-        for (int i = 0; i < labels.size(); i++) {
-            sample(labels.get(i), groups.get(i).pending());
-        }
+        samples.accept(GroupLags.Group::pending);
+        labels.subList(Math.max(1, labelsThatFit(groups, DETAIL_LABEL_BYTES).size()), labels.size())
+                .clear();
+        metric("group_oldest_pending_age_seconds", GAUGE, "On the leader: age of the oldest pending message.");
+        samples.accept(group -> group.oldestPendingMs() / 1000);
+        metric("group_deliveries_total", COUNTER, "On the leader: messages delivered to the group.");
+        samples.accept(GroupLags.Group::deliveries);
+        metric("group_dead_letters_total", COUNTER, "On the leader: messages moved to the dead-letter stream.");
+        samples.accept(GroupLags.Group::deadLetters);
+        metric("group_trimmed_unread_total", COUNTER, "On the leader: messages removed before the group got them.");
+        samples.accept(GroupLags.Group::removedUnread);
     }
 
-    private static List<String> labelsThatFit(final List<GroupLags.Group> groups) {
+    private static List<String> labelsThatFit(final List<GroupLags.Group> groups, final int maxBytes) {
         final List<String> labels = new ArrayList<>();
         int bytes = 0;
         for (final GroupLags.Group group : groups) {
             final String both = "stream=\"" + escaped(group.stream()) + "\",group=\"" + escaped(group.name()) + "\"";
             bytes += both.getBytes(StandardCharsets.UTF_8).length;
-            if (bytes > GROUP_LABEL_BYTES) {
+            if (bytes > maxBytes) {
                 break;
             }
             labels.add(both);

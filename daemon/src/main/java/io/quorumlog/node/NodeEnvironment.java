@@ -130,7 +130,7 @@ record NodeEnvironment(
     }
 
     @Override
-    public void onGroupPruned(final String report) {
+    public void onGroupWarning(final String report) {
         LOG.warn(report);
     }
 

@@ -30,6 +30,7 @@ final class Expiry {
     private long offsetMs = NEVER;
     private long jumpedAtNs = NEVER;
     private long nextRoundNs;
+    private long trustedMs;
 
     private boolean hasBacklog;
     private long oldestIndex;
@@ -59,6 +60,7 @@ final class Expiry {
         }
         offsetMs = newOffsetMs;
         final long rate = isClockDistrusted(nowNs) ? 1 : CATCH_UP_RATE;
+        trustedMs = isClockDistrusted(nowNs) ? 0 : trustedMs + elapsedMs;
         clockMs = clockMs == NEVER ? wallMs : Math.min(wallMs, clockMs + rate * elapsedMs);
     }
 
@@ -124,7 +126,7 @@ final class Expiry {
             oldestMs = log.reader().timestampMs(oldest);
             oldestIndex = oldest;
         }
-        final long roundMs = Math.max(1, Math.min(LONGEST_ROUND_MS, retainMs / LEAST_ROUNDS));
+        final long roundMs = roundMs(retainMs);
         nextRoundNs = nowNs + TimeUnit.MILLISECONDS.toNanos(roundMs);
         hasBacklog = false;
         if (oldest > commitIndex) {
@@ -152,5 +154,21 @@ final class Expiry {
         final long first = Math.max(1, log.firstIndex());
         final long oldest = log.mayHaveMessageFrom(first) ? first : log.nextClientIndex(first);
         return oldest > commitIndex && log.mayHaveClosedStreamEntries(first) ? first : oldest;
+    }
+
+    private static long roundMs(final long ageMs) {
+        return Math.max(1, Math.min(LONGEST_ROUND_MS, ageMs / LEAST_ROUNDS));
+    }
+
+    /** The same rules for a stream's MAXAGE. Returns 0 unless a round has ended between the two times. */
+    long cutoffMs(final long maxAgeMs, final long oldestMs, final long previousNs, final long nowNs) {
+        final long roundNs = TimeUnit.MILLISECONDS.toNanos(roundMs(maxAgeMs));
+        final long rounds = Math.floorDiv(nowNs, roundNs) - Math.floorDiv(previousNs, roundNs);
+        final long streamClockMs = Math.max(clockMs, Math.min(wallMs, oldestMs + CATCH_UP_RATE * trustedMs));
+        return rounds == 0
+                ? 0
+                : Math.min(
+                        streamClockMs - maxAgeMs,
+                        oldestMs + CATCH_UP_RATE * Math.min(JUMP_MS, rounds * roundMs(maxAgeMs)));
     }
 }

@@ -12,6 +12,7 @@ import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteRequest;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.command.Admin;
+import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Ports;
 import io.quorumlog.command.RequestLimits;
 import io.quorumlog.log.DiskWait;
@@ -33,6 +34,7 @@ import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.PolicySweeper;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.LogSamples;
@@ -242,7 +244,15 @@ public final class Replica implements ReplicaPort {
                 task -> new ReadingTask(task, log.reader().reads(), proposer);
         tasks = List.of(
                 new IdmpSweeper(raft, table, proposer, streams),
-                reading.apply(new GroupPruner(raft, table.rows(), streams, surroundings::onGroupPruned)),
+                reading.apply(new GroupPruner(raft, table.rows(), streams, surroundings::onGroupWarning)),
+                reading.apply(new PolicySweeper(
+                        raft,
+                        table.rows(),
+                        proposer,
+                        streams,
+                        retention.ageLimit(),
+                        () -> consensus.diskError(DiskUse.MESSAGES, 0),
+                        surroundings::onGroupWarning)),
                 new SpaceReclaimer(
                         raft,
                         sessions,

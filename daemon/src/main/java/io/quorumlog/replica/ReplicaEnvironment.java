@@ -78,8 +78,8 @@ public interface ReplicaEnvironment {
         return Integer.MAX_VALUE;
     }
 
-    /** Called when a leader has dropped rows without data from a group, because the table is filling. */
-    default void onGroupPruned(final String report) {}
+    /** Called when a leader has dropped rows without data from a group, because the table is filling, or can't move a dead letter. */
+    default void onGroupWarning(final String report) {}
 
     /** The mode of a cluster that this member bootstraps. */
     default Compaction initialCompaction() {

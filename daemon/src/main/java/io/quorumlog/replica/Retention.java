@@ -11,6 +11,7 @@ import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.stream.PolicySweeper;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -302,5 +303,9 @@ final class Retention {
     private long propose(final Raft raft, final long firstIndex) {
         payload.putLong(0, firstIndex, LITTLE_ENDIAN);
         return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
+    }
+
+    PolicySweeper.AgeLimit ageLimit() {
+        return expiry::cutoffMs;
     }
 }

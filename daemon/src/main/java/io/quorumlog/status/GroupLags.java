@@ -16,7 +16,15 @@ public record GroupLags(int groups, long lag, long pending, List<Group> largest)
     public static final GroupLags NONE = new GroupLags(0, 0, 0, List.of());
 
     /** The names are those of {@link #text}. */
-    public record Group(String stream, String name, long lag, long pending) {}
+    public record Group(
+            String stream,
+            String name,
+            long lag,
+            long pending,
+            long oldestPendingMs,
+            long deliveries,
+            long deadLetters,
+            long removedUnread) {}
 
     /**
      * A name as printable text. A name that is not, or that has a backslash, gets {@code \xNN} for each byte outside

@@ -3,6 +3,7 @@ package io.quorumlog.stream;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
@@ -122,7 +123,7 @@ public final class Claim {
         }
         final long before = writer.isPending(id) ? writer.deliveries() : 1;
         writer.activateConsumer(groups.nowMs());
-        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : before + (isJustId ? 0 : 1));
+        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : isJustId ? before : Policy.increment(before));
         claimed.add(id);
         return true;
     }

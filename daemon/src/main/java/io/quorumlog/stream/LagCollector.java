@@ -7,6 +7,8 @@ import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.group.GroupKey;
 import io.quorumlog.stream.group.GroupRow;
 import io.quorumlog.stream.group.LagRanking;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.BackgroundTask;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It changes nothing, and
- * never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown.
+ * never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown or messages are pending.
  */
 public final class LagCollector implements BackgroundTask {
     private static final int ROWS_PER_SLICE = 512;
@@ -28,12 +30,17 @@ public final class LagCollector implements BackgroundTask {
 
     private static final long PASS_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long NONE = -1;
+    private static final StreamId LOWEST = new StreamId();
+
+    /** An ID from before 2001 is a counter, and not a time. */
+    private static final long FIRST_TIME_MS = 1_000_000_000_000L;
 
     private final Raft raft;
     private final ReplicaLog log;
 
     private final Streams streams;
     private final TableScan scan;
+    private final PendingCursor pending;
 
     /** The last visited group. Positions are keys, so they survive any change of the table. */
     private final GroupRow group;
@@ -59,6 +66,7 @@ public final class LagCollector implements BackgroundTask {
         scan = new TableScan(rows, StreamRow.TYPE);
         this.streams = streams;
         group = new GroupRow(rows);
+        pending = new PendingCursor(rows, group);
     }
 
     /** The result of the last pass; null unless this member leads and has one from its current term. */
@@ -86,7 +94,8 @@ public final class LagCollector implements BackgroundTask {
         if (nowNs < notBeforeNs || !isLeading()) {
             return;
         }
-        if (term != raft.term() || (!scan.isRunning() && lastIndexAtStart != log.lastIndex())) {
+        if (term != raft.term()
+                || (!scan.isRunning() && (lastIndexAtStart != log.lastIndex() || complete.hasPending()))) {
             beginPass();
         }
         if (!scan.isRunning()) {
@@ -153,12 +162,28 @@ public final class LagCollector implements BackgroundTask {
             group.key.adopt();
             group.decodeValue();
             repeatsGroup = true;
-            current.add(streams.row(), group, group.lag(tree));
+            current.add(streams.row(), group, group.lag(tree), oldestPendingMs());
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;
             }
         } while (group.key.findAfter());
         return true;
+    }
+
+    /** Since it was added, so that redeliveries do not hide it; or since its last delivery if its ID does not say. */
+    private long oldestPendingMs() {
+        group.streamNumber = streams.row().number;
+        if (group.pending == 0 || !pending.seek(LOWEST, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)) {
+            return 0;
+        }
+        final long idleMs = pending.consumer() == PendingCursor.RELEASED
+                ? 0
+                : streams.groups().idleMs(pending.deliveredMs());
+        return Math.max(
+                idleMs,
+                pending.id().ms() < FIRST_TIME_MS
+                        ? 0
+                        : streams.nowMs() - pending.id().ms());
     }
 }

@@ -69,7 +69,7 @@ public final class RowAudit {
         for (boolean has = group.key.begin(GroupKey.GROUP, stream).findFrom(); has; has = group.key.next()) {
             group.decodeValue();
             checkConsumers(countPending());
-            visitedRows++;
+            visitedRows += group.policy().maxDeliveries() > 0 ? 2 : 1;
             groups++;
             pendingMessages += group.pending;
         }
@@ -106,6 +106,7 @@ public final class RowAudit {
             consumers++;
         }
         check(consumers == group.consumers, "has a wrong number of consumers");
+        counts.remove(PendingCursor.RELEASED);
         check(counts.isEmpty(), "has pending messages without a consumer");
         visitedRows += 2 * consumers;
     }

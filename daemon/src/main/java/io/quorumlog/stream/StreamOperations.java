@@ -3,6 +3,7 @@ package io.quorumlog.stream;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdCursor;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -41,13 +42,22 @@ public final class StreamOperations {
 
     /** Adds a message of this length, with an ID above the last one. May create the stream. */
     public boolean add(
-            final StreamId id, final int length, final NewMessage message, final @Nullable DirectBuffer idempotentId) {
-        if (!writer.reserveAdd(length, idempotentId == null ? 0 : IdmpRows.EFFECT_BYTES)) {
+            final StreamId id,
+            final int length,
+            final NewMessage message,
+            final @Nullable DirectBuffer idempotentId,
+            final @Nullable Removal removal) {
+        if (!writer.reserveAdd(
+                length, (idempotentId == null ? 0 : IdmpRows.EFFECT_BYTES) + (removal == null ? 0 : removal.bytes()))) {
             return false;
         }
         message.writeFields(writer.message(), writer.fieldsOffset());
         writer.add(id, length);
-        writer.trim(message.excess(streams));
+        if (removal == null) {
+            writer.trim(message.excess(streams));
+        } else {
+            removal.applyReserved();
+        }
         writer.store();
         if (idempotentId != null) {
             streams.idmp().remember(idempotentId, id, streams.nowMs());
@@ -91,11 +101,16 @@ public final class StreamOperations {
         return true;
     }
 
-    public boolean configureIdempotentIds(final int seconds, final int maxIds) {
-        if (!writer.reserve(IdmpRows.EFFECT_BYTES + Watches.MARK_BYTES)) {
+    public boolean configure(final int seconds, final int maxIds, final long maxAgeMs) {
+        if (!writer.reserve(IdmpRows.EFFECT_BYTES + PolicyRows.EFFECT_BYTES + Watches.MARK_BYTES)) {
             return false;
         }
-        streams.idmp().configure(seconds, maxIds);
+        if (seconds != streams.idmp().seconds() || maxIds != streams.idmp().maxIds()) {
+            streams.idmp().configure(seconds, maxIds);
+        }
+        if (maxAgeMs != streams.policies().maxAgeMs()) {
+            streams.policies().put(maxAgeMs);
+        }
         streams.watches().onChange();
         return true;
     }
@@ -157,6 +172,7 @@ public final class StreamOperations {
         }
         groupWriter.create(name, 0, name.capacity());
         groupWriter.moveTo(lastId, entriesRead);
+        groupWriter.setLag(streams.tree().countAfter(lastId));
         groupWriter.store();
         return true;
     }
@@ -166,7 +182,21 @@ public final class StreamOperations {
             return false;
         }
         groupWriter.moveTo(lastId, entriesRead);
+        groupWriter.setLag(streams.tree().countAfter(lastId));
         groupWriter.store();
+        return true;
+    }
+
+    public boolean setPolicy(final Policy policy, final byte[] deadLetterStream) {
+        if (!writer.reserve(GroupWriter.changeBytes(0) + PolicyRows.EFFECT_BYTES)) {
+            return false;
+        }
+        groupWriter.useReserved(GroupWriter.changeBytes(0));
+        groupWriter.setPolicy(policy, deadLetterStream);
+        groupWriter.store();
+        if (policy.maxDeliveries() > 0) {
+            streams.policies().put(streams.policies().maxAgeMs());
+        }
         return true;
     }
 
@@ -239,7 +269,7 @@ public final class StreamOperations {
             final StreamId id = ids.get(done);
             try {
                 if (tree.contains(id) && groupWriter.isPending(id)) {
-                    groupWriter.assign(id, groups.nowMs(), groupWriter.deliveries() + 1);
+                    groupWriter.assign(id, groups.nowMs(), Policy.increment(groupWriter.deliveries()));
                 }
             } catch (ReadPending e) {
                 break;

@@ -165,13 +165,18 @@ public final class StreamWriter {
 
     /** Removes the live message with this rank and ID. */
     public void remove(final long rank, final StreamId id) {
+        trimAt(rank);
+        if (id.compare(stream.maxDeletedId) > 0) {
+            stream.maxDeletedId.set(id);
+        }
+    }
+
+    /** Unlike {@link #remove}, it leaves the highest deleted ID. */
+    void trimAt(final long rank) {
         if (rank == stream.trimmed) {
             trim(1);
         } else {
             removeInner(rank, 0);
-        }
-        if (id.compare(stream.maxDeletedId) > 0) {
-            stream.maxDeletedId.set(id);
         }
     }
 

@@ -37,6 +37,7 @@ public final class Streams {
     private final StreamOperations operations;
     private final Watches watches;
     private final IdmpRows idmp;
+    private final PolicyRows policies;
     private final Row row = new Row();
     private long majorityTableBytes = Long.MAX_VALUE;
     private int limitingMember;
@@ -58,7 +59,9 @@ public final class Streams {
         work = new WorkBudget(rows, table.limits().streamSeeks());
         reader = new StreamReader(log, proposer, work, 1);
         index = new StreamIndex(table, proposer, reader);
-        groups = new Groups(log, rows, proposer, stream);
+        groups = new Groups(
+                log, rows, proposer, stream, Math.max(2, table.limits().streamSeeks()));
+        policies = new PolicyRows(rows, proposer, stream);
         watches = new Watches(log, table, proposer, stream);
         table.observe(watches);
         idmp = new IdmpRows(rows, proposer, stream);
@@ -195,6 +198,10 @@ public final class Streams {
         return false;
     }
 
+    public boolean find(final DirectBuffer name) {
+        return find(name, 0, name.capacity());
+    }
+
     /** Selects the stream in a row of the table. */
     public void selectRow(final Row found) {
         stream.decode(found);
@@ -253,6 +260,10 @@ public final class Streams {
 
     public WorkBudget work() {
         return work;
+    }
+
+    public PolicyRows policies() {
+        return policies;
     }
 
     public IdmpRows idmp() {

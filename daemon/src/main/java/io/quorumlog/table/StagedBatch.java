@@ -46,6 +46,7 @@ public final class StagedBatch {
     private final UnsafeBuffer onlyMessage = new UnsafeBuffer(0, 0);
     private @Nullable Runnable onEnd;
     private long term;
+    private long discards;
     private long lastIndex;
     private boolean spills;
     private int spillsLeft;
@@ -86,6 +87,10 @@ public final class StagedBatch {
         payloadBytes = clientBytes;
         effectBytes = clientEffectBytes;
         return true;
+    }
+
+    public long discards() {
+        return discards;
     }
 
     public boolean isOpen() {
@@ -295,6 +300,7 @@ public final class StagedBatch {
         if (!isOpen()) {
             return;
         }
+        discards++;
         close();
         if (canUndo()) {
             undo.undo();

@@ -110,7 +110,8 @@ class MetricsTextTest {
 
     @Test
     void groupsHaveTotalsAndSeriesOfTheirOwn() {
-        final GroupLags groups = new GroupLags(70, 900, 80, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8)));
+        final GroupLags groups =
+                new GroupLags(70, 900, 80, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0)));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));
@@ -135,7 +136,14 @@ class MetricsTextTest {
         Arrays.fill(name, (byte) filler);
         final List<GroupLags.Group> groups = IntStream.range(0, GroupLags.MAX_LISTED)
                 .mapToObj(i -> new GroupLags.Group(
-                        GroupLags.text(name, nameLength), GroupLags.text(name, nameLength) + i, Long.MAX_VALUE, 1))
+                        GroupLags.text(name, nameLength),
+                        GroupLags.text(name, nameLength) + i,
+                        Long.MAX_VALUE,
+                        1,
+                        1,
+                        Long.MAX_VALUE,
+                        1,
+                        1))
                 .toList();
         final String text = text("leader", MembersEntry.MAX_MEMBERS, 0, new GroupLags(99, 1, 1, groups));
         assertTrue(text.length() < 2 * ReplyOutput.MAX_CLAIM_BYTES, text.length() + " bytes");

@@ -26,7 +26,21 @@ class LagSurveyTest {
     private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 16, SEEKS));
 
     private GroupLags lags() {
-        return member.replica.figures().groups();
+        final GroupLags all = member.replica.figures().groups();
+        return all == null
+                ? null
+                : new GroupLags(
+                        all.groups(),
+                        all.lag(),
+                        all.pending(),
+                        all.largest().stream()
+                                .map(each -> group(each.stream(), each.name(), each.lag(), each.pending()))
+                                .toList());
+    }
+
+    /** {@link PolicyTest} covers the other figures. */
+    private static Group group(final String stream, final String name, final long lag, final long pending) {
+        return new Group(stream, name, lag, pending, 0, 0, 0, 0);
     }
 
     private void askEach(final int count, final IntFunction<String> request) {
@@ -67,10 +81,9 @@ class LagSurveyTest {
         member.ask("XACK s slow 1 2", "XDEL s 20");
         member.idle(2);
 
-        final Group idle = new Group("t", "idle", 0, 0);
+        final Group idle = group("t", "idle", 0, 0);
         assertEquals(
-                new GroupLags(
-                        3, 34, 43, List.of(new Group("s", "careless", 0, 40), new Group("s", "slow", 34, 3), idle)),
+                new GroupLags(3, 34, 43, List.of(group("s", "careless", 0, 40), group("s", "slow", 34, 3), idle)),
                 lags());
 
         member.ask("DEL s");
@@ -94,7 +107,7 @@ class LagSurveyTest {
         member.idle(4);
 
         final List<Group> largest = IntStream.range(0, GroupLags.MAX_LISTED)
-                .mapToObj(i -> new Group("z", "at" + i, 60 - i, 0))
+                .mapToObj(i -> group("z", "at" + i, 60 - i, 0))
                 .toList();
         assertEquals(new GroupLags(MANY + 60, 60 * 61 / 2, 0, largest), lags());
     }
@@ -118,7 +131,11 @@ class LagSurveyTest {
             member.ask("XADD rare " + id + " f v", "APPEND " + "x".repeat(4096));
         }
         member.restart();
-        beginPassAfter(() -> askEach(100, i -> "XGROUP CREATE rare g" + i + " " + 6 * i));
+        beginPassAfter(() -> {
+            // Unlike CREATE with an ID, this caches no index node.
+            askEach(100, i -> "XGROUP CREATE rare g" + i + " 0");
+            askEach(100, i -> "XCLAIM rare g" + i + " c 0 9999 LASTID " + 6 * i);
+        });
 
         long reads = member.stream.diskReads();
         int busyIterations = 0;

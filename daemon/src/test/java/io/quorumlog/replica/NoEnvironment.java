@@ -95,7 +95,7 @@ record NoEnvironment(
     }
 
     @Override
-    public void onGroupPruned(final String report) {
+    public void onGroupWarning(final String report) {
         notices.add("WARN " + report);
     }
 

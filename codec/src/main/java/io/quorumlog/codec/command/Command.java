@@ -125,6 +125,7 @@ public enum Command {
             .subcommand("DESTROY", 2, 2)
             .subcommand("CREATECONSUMER", 3, 3)
             .subcommand("DELCONSUMER", 3, 3)
+            .subcommand("POLICY", 2, ANY)
             .subcommand("HELP", 0, 0)
             .help("subcommand key group ...", "creates or changes a consumer group; see XGROUP HELP")),
     XREADGROUP(arguments(6, ANY)
@@ -135,6 +136,20 @@ public enum Command {
             .changesStreams()
             .flags(SEARCHES)
             .help("key group id ...", "acknowledges messages, so that they are no longer pending")),
+    XNACK(arguments(6, ANY)
+            .changesStreams()
+            .flags(SEARCHES, GROWS_GROUP)
+            .help("key group mode IDS n id ...", "gives pending messages back; the mode is SILENT, FAIL or FATAL")),
+    XACKDEL(arguments(5, ANY)
+            .changesStreams()
+            .flags(SEARCHES, LONG_REPLY, STARTS_BATCH)
+            .help(
+                    "key group IDS n id ...",
+                    "acknowledges and deletes messages; with ACKED, only if no group needs them")),
+    XDELEX(arguments(4, ANY)
+            .changesStreams()
+            .flags(SEARCHES, LONG_REPLY, STARTS_BATCH)
+            .help("key [mode] IDS n id ...", "XDEL with KEEPREF, DELREF or ACKED")),
     XPENDING(arguments(2, ANY)
             .readsStreams()
             .help("key group [start end n]", "counts or lists a group's pending messages")),
@@ -151,6 +166,7 @@ public enum Command {
             .subcommand("STREAM", 1, ANY)
             .subcommand("GROUPS", 1, 1)
             .subcommand("CONSUMERS", 2, 2)
+            .subcommand("CONFIG", 1, 2)
             .subcommand("HELP", 0, 0)
             .help("subcommand key ...", "describes a stream, its groups or consumers; see XINFO HELP")),
     DEL(arguments(1, ANY).flags(STARTS_BATCH).changesStreams().help("key ...", "deletes streams")),

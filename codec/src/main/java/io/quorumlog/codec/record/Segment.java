@@ -49,6 +49,9 @@ public final class Segment {
     /** Within a forwarded transaction: a watched stream. */
     public static final byte WATCH = 17;
 
+    /** A piece of a reply: a {@link #MESSAGE_LIST} whose messages each have an idle time and a delivery count. */
+    public static final byte CLAIMED_LIST = 18;
+
     static final int HEADER_LENGTH = Integer.BYTES;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);

@@ -123,6 +123,7 @@ enum Outcome {
     BATCH_ASSEMBLED,
     WATCH_FAILED,
     READ_DEFERRED,
+    DEAD_LETTERED,
     ANSWERED_ACROSS_FAILOVER,
     MESSAGE_READ_IN_LOG_ORDER,
     /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */

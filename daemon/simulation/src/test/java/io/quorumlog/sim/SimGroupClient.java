@@ -58,6 +58,8 @@ final class SimGroupClient {
             call("XADD " + STREAM + " MAXLEN 16 * 16 " + name + "." + messages++, reply -> {});
         } else if (!rule.hasGroup()) {
             call("XGROUP CREATE " + STREAM + " g 0", reply -> {});
+        } else if (WriterPlan.hasPolicies(simulation.seed()) && random.percent(35)) {
+            usePolicies(since);
         } else if (choice < 12) {
             readNew(since, count + (random.percent(50) ? " BLOCK " + random.between(1, 100) : ""));
         } else if (choice < 18) {
@@ -68,6 +70,40 @@ final class SimGroupClient {
             call(
                     "XAUTOCLAIM " + STREAM + " g " + name + " " + random.below(20) + " -" + count,
                     reply -> onMessages(since, ((Reply.Array) reply).values().get(1)));
+        }
+    }
+
+    private void usePolicies(final int since) {
+        simulation.invariants().streams().allowAnyChange();
+        if (rule.deadLetters() > 0) {
+            simulation.reached(Outcome.DEAD_LETTERED);
+        }
+        final List<String> ids = rule.pending().stream()
+                .filter(unused -> random.percent(40))
+                .limit(3)
+                .toList();
+        final String list = " IDS " + ids.size() + " " + String.join(" ", ids);
+        final int choice = random.below(ids.isEmpty() ? 3 : 7);
+        if (!rule.hasPolicy()) {
+            call(
+                    "XGROUP POLICY " + STREAM + " g REDELIVER 10 BACKOFF 20 MAXDELIVER "
+                            + DeliveryIsAtLeastOnce.MAX_DELIVERIES + " DEADLETTER "
+                            + DeliveryIsAtLeastOnce.DEAD_LETTERS,
+                    reply -> {});
+        } else if (choice == 0) {
+            call("XCFGSET " + STREAM + " MAXAGE " + DeliveryIsAtLeastOnce.MAX_AGE_MS, reply -> {});
+        } else if (choice == 1) {
+            readNew(since, " CLAIM 5 COUNT 3");
+        } else if (choice == 2) {
+            rule.onNoAckSent();
+            call("XREADGROUP GROUP g " + name + " NOACK CLAIM 99 COUNT 1 STREAMS " + STREAM + " >", reply -> {});
+        } else if (choice == 3) {
+            rule.onAcknowledgementSent(ids);
+            rule.onDeletionSent(ids);
+            call("XACKDEL " + STREAM + " g ACKED" + list, reply -> rule.onAcknowledged(since, ids));
+        } else {
+            rule.onFatalSent(choice == 4 ? ids : List.of());
+            call("XNACK " + STREAM + " g " + (choice == 4 ? "FATAL" : "FAIL") + list, reply -> {});
         }
     }
 
@@ -120,6 +156,7 @@ final class SimGroupClient {
     /** Other clients create the group too, and FLUSHALL deletes it. */
     private static boolean isExpected(final Reply.Failure failure) {
         return failure.code().endsWith("GROUP")
+                || failure.text().equals("ERR no such key")
                 || failure.text().startsWith("ERR The XGROUP subcommand requires the key")
                 || failure.text().startsWith("ERR the cluster is at feature level");
     }

@@ -42,6 +42,7 @@ record WriterPlan(
     static final long FORWARD_BLOCK = STREAM_BLOCK + 6_000;
 
     static final long SLOW_READS = 500;
+    static final long POLICIES = 450;
 
     static final WriterPlan NONE = new WriterPlan(0, 0, 0, 0, 0, TableLimits.DEFAULT, false);
 
@@ -73,6 +74,11 @@ record WriterPlan(
 
     static boolean hasSequences(final long seed) {
         return forwardedWork(seed) % 2 == 0;
+    }
+
+    /** The last fifty of each 500 seeds with a group also have a delivery policy, MAXAGE and the commands of Redis 8. */
+    static boolean hasPolicies(final long seed) {
+        return seed % SLOW_READS >= POLICIES;
     }
 
     static boolean hasGroups(final long seed) {

@@ -12,6 +12,7 @@ import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,12 @@ public final class BlockingRead extends FreshReply {
             return List.of();
         }
 
-        /** Null unless it waits for the messages of a group. */
+        /** How long after an attempt without messages one may be due, although its streams do not change. */
+        default long dueInMs() {
+            return Long.MAX_VALUE;
+        }
+
+        /** Null unless it waits for the messages of a group. Equal for readers that take the same messages. */
         default byte @Nullable [] group() {
             return null;
         }
@@ -145,7 +151,11 @@ public final class BlockingRead extends FreshReply {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (waits) {
             hasChangedParts = false;
-            park(untilNs);
+            park(Math.min(
+                    untilNs,
+                    attempts.dueInMs() == Long.MAX_VALUE
+                            ? NEVER
+                            : consensus.nowNs() + TimeUnit.MILLISECONDS.toNanos(attempts.dueInMs())));
         } else {
             answer(result);
         }

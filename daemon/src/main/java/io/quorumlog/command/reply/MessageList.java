@@ -13,22 +13,33 @@ import org.jspecify.annotations.Nullable;
 public final class MessageList implements ReplyPlan.Part {
     private final byte[] snapshot;
     private final IdList ids;
+
+    /** Empty, or two further numbers per message. */
+    private final IdList history;
+
     private int next;
     private @Nullable MessageRange open;
 
-    private MessageList(final byte[] snapshot, final IdList ids) {
+    private MessageList(final byte[] snapshot, final IdList ids, final IdList history) {
+        this.history = history;
         this.snapshot = snapshot;
         this.ids = ids;
     }
 
     /** Adds these messages to a plan, without an array around them. */
     public static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids) {
+        return addTo(plan, snapshot, ids, new IdList());
+    }
+
+    /** The same for XREADGROUP CLAIM. */
+    public static ReplyPlan addTo(final ReplyPlan plan, final byte[] snapshot, final IdList ids, final IdList history) {
         ids.truncate(ids.size());
+        history.truncate(history.size());
         return ids.size() == 0
                 ? plan
                 : plan.add(
-                        new MessageList(snapshot, ids),
-                        ReplyPlan.PART_BYTES + snapshot.length + ids.size() * IdList.BYTES_PER_ID);
+                        new MessageList(snapshot, ids, history),
+                        ReplyPlan.PART_BYTES + snapshot.length + (ids.size() + history.size()) * IdList.BYTES_PER_ID);
     }
 
     @Override
@@ -39,7 +50,7 @@ public final class MessageList implements ReplyPlan.Part {
             final boolean isLive = streams.tree(snapshot).contains(id);
             next++;
             if (isLive) {
-                open = MessageRange.single(snapshot, id.copy());
+                open = MessageRange.single(snapshot, id.copy(), history.size() > 0 ? 4 : 2);
             } else {
                 context.replies().arrayHeader(2);
                 context.replies().id(id.ms(), id.sequence());
@@ -48,17 +59,28 @@ public final class MessageList implements ReplyPlan.Part {
         }
         if (open != null && open.write(context)) {
             open = null;
+            if (history.size() > 0) {
+                context.replies().integer(history.get(next - 1).ms());
+                context.replies().integer(history.get(next - 1).sequence());
+            }
         }
         return open == null && next == ids.size();
     }
 
     @Override
     public void encode(final SegmentWriter out) {
-        out.begin(Segment.MESSAGE_LIST).number(ids.size());
-        for (int i = 0; i < ids.size(); i++) {
-            out.number(ids.get(i).ms()).number(ids.get(i).sequence());
+        encode(ids, out.begin(history.size() > 0 ? Segment.CLAIMED_LIST : Segment.MESSAGE_LIST));
+        if (history.size() > 0) {
+            encode(history, out);
         }
         out.bytes(snapshot);
+    }
+
+    private static void encode(final IdList list, final SegmentWriter out) {
+        out.number(list.size());
+        for (int i = 0; i < list.size(); i++) {
+            out.number(list.get(i).ms()).number(list.get(i).sequence());
+        }
     }
 
     @Override
@@ -67,11 +89,17 @@ public final class MessageList implements ReplyPlan.Part {
     }
 
     static void decode(final Segment in, final ReplyPlan plan) {
+        final IdList ids = decodeList(in);
+        final IdList history = in.type() == Segment.CLAIMED_LIST ? decodeList(in) : new IdList();
+        addTo(plan, in.bytes(), ids, history);
+    }
+
+    private static IdList decodeList(final Segment in) {
         final IdList ids = new IdList();
         final StreamId id = new StreamId();
         for (long left = in.number(); left > 0; left--) {
             ids.add(id.set(in.number(), in.number()));
         }
-        addTo(plan, in.bytes(), ids);
+        return ids;
     }
 }

@@ -26,6 +26,7 @@ public final class MessageRange implements ReplyPlan.Part {
     private final long most;
     private final boolean isReversed;
     private boolean isArray = true;
+    private int elements = 2;
 
     private boolean isStarted;
     private long nextRank;
@@ -54,8 +55,9 @@ public final class MessageRange implements ReplyPlan.Part {
     }
 
     /** A live message, without an array around it. The ID must not change until it is written. */
-    static MessageRange single(final byte[] snapshot, final StreamId id) {
+    static MessageRange single(final byte[] snapshot, final StreamId id, final int elements) {
         final MessageRange range = new MessageRange(snapshot, id, id, 1, false);
+        range.elements = elements;
         range.isArray = false;
         return range;
     }
@@ -141,7 +143,7 @@ public final class MessageRange implements ReplyPlan.Part {
                 "a stream points to another message (index, ms)",
                 openIndex,
                 tree.id().ms());
-        context.replies().arrayHeader(2);
+        context.replies().arrayHeader(elements);
         context.replies().id(tree.id().ms(), tree.id().sequence());
         openOffset = MessageEntry.fieldsOffset(message);
         writeFields(message, true, context);

@@ -22,7 +22,7 @@ public final class PlanDecoder {
         switch (in.type()) {
             case Segment.TEXT -> plan.replies.bytes(in.buffer(), in.position(), in.remaining());
             case Segment.MESSAGE_RANGE -> MessageRange.decode(in).addTo(plan);
-            case Segment.MESSAGE_LIST -> MessageList.decode(in, plan);
+            case Segment.MESSAGE_LIST, Segment.CLAIMED_LIST -> MessageList.decode(in, plan);
             case Segment.CONSUMERS -> new ConsumerRows(in.bytes()).addTo(plan);
             case Segment.LAG -> {
                 final long ms = in.number();

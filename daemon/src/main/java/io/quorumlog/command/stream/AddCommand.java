@@ -16,7 +16,9 @@ import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Value;
+import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.StreamOperations;
+import io.quorumlog.stream.StreamWriter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import org.agrona.DirectBuffer;
@@ -122,7 +124,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        return trim.prefetch(request, context.streams());
+        return trim.prefetch(request, context);
     }
 
     @Override
@@ -156,8 +158,16 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         if (noRoom != null) {
             return result.error(noRoom);
         }
+        final Removal removal = exists ? trim.removal : null;
+        if (removal != null) {
+            // What does not fit the message's batch is trimmed first.
+            if (!trim.isComplete || (!removal.isPlainTrim() && length > StreamWriter.SMALL_MESSAGE_BYTES)) {
+                return trim.applyPart(removal, false, context, result);
+            }
+            trim.include(id, removal, streams.row());
+        }
         return result.of(Value.ADDED_ID, id.ms(), id.sequence())
-                .changed(streams.operations().add(id, length, this, token));
+                .changed(streams.operations().add(id, length, this, token, removal));
     }
 
     /** The reply to a repeated idempotent ID. As a completion, it does not hold up a pipeline. */

@@ -218,6 +218,9 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
     private Result endPart(final Result result) {
         final ReplyPlan part = new ReplyPlan(context);
         claimed += claim.claimed.size();
+        if (!isAuto && claim.hasChanged()) {
+            context.node().blockedReaders().onChange(key.byteArray()); // Its options can make a message due.
+        }
         if (claim.isJustId) {
             writeIds(claim.claimed, part.replies);
         } else {

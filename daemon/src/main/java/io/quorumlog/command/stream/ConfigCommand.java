@@ -7,6 +7,7 @@ import io.quorumlog.command.CommandError;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
+import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.stream.IdmpRows;
 import io.quorumlog.stream.Streams;
@@ -20,6 +21,9 @@ public final class ConfigCommand implements Handler {
     private long seconds;
     private long maxIds;
 
+    /** -1 if it is not given, because 0 removes the limit. */
+    private long maxAgeMs = -1;
+
     private @Nullable String error;
 
     @Override
@@ -30,6 +34,8 @@ public final class ConfigCommand implements Handler {
                 seconds = value(arguments, "IDMP-DURATION", seconds, MAX_SECONDS, "seconds");
             } else if (arguments.accept(Keyword.IDMP_MAXSIZE, 1)) {
                 maxIds = value(arguments, "IDMP-MAXSIZE", maxIds, MAX_IDS, "entries");
+            } else if (maxAgeMs < 0 && arguments.accept(Keyword.MAXAGE, 1)) {
+                maxAgeMs = arguments.number("MAXAGE", 0, PolicyOptions.MAX_MS);
             } else {
                 arguments.fail(Errors.SYNTAX);
             }
@@ -52,6 +58,7 @@ public final class ConfigCommand implements Handler {
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
         final Streams streams = context.streams();
+        error = error == null && maxAgeMs > 0 ? Lookups.levelError("MAXAGE", context) : error;
         // Redis looks for the stream before it checks the options.
         final String refusal = Lookups.select(request, 1, streams) ? error : Errors.NO_SUCH_KEY;
         if (refusal != null) {
@@ -61,18 +68,40 @@ public final class ConfigCommand implements Handler {
         final boolean hasRow = rows.readSettings();
         final int newSeconds = seconds == 0 ? rows.seconds() : (int) seconds;
         final int newMaxIds = maxIds == 0 ? rows.maxIds() : (int) maxIds;
-        if (newSeconds == rows.seconds() && newMaxIds == rows.maxIds()) {
+        final long oldAgeMs = streams.policies().maxAgeMs();
+        final long newAgeMs = maxAgeMs < 0 ? oldAgeMs : maxAgeMs;
+        final boolean keepsIds = newSeconds == rows.seconds() && newMaxIds == rows.maxIds();
+        if (keepsIds && newAgeMs == oldAgeMs) {
             return result.ok();
         }
-        if (!hasRow && !streams.hasRoom(true)) {
+        final CommandError full = oldAgeMs == 0 && newAgeMs > 0 ? Lookups.tableError(streams, false) : null;
+        if (full != null) {
+            return result.error(full);
+        }
+        if (!keepsIds && !hasRow && !streams.hasRoom(true)) {
             return result.error(noRoom(streams));
         }
-        return result.ok().changed(streams.operations().configureIdempotentIds(newSeconds, newMaxIds));
+        return result.ok().changed(streams.operations().configure(newSeconds, newMaxIds, newAgeMs));
     }
 
     static CommandError noRoom(final Streams streams) {
         return CommandError.limit(
                 "OOM table-bytes=" + streams.tableLimitText() + " has no room for idempotent IDs; delete streams, lower"
                         + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members");
+    }
+
+    /** XINFO CONFIG, for the selected stream. */
+    static Result describe(final Request request, final Streams streams, final ReplyPlan plan, final Result result) {
+        if (request.argumentCount() > 3) {
+            return Lookups.selectGroup(request, 3, streams)
+                    ? PolicyOptions.describe(streams.groups(), result)
+                    : result.error(Lookups.noGroup(request));
+        }
+        streams.idmp().readSettings();
+        plan.replies.mapHeader(3);
+        plan.replies.field("maxage", streams.policies().maxAgeMs());
+        plan.replies.field("idmp-duration", streams.idmp().seconds());
+        plan.replies.field("idmp-maxsize", streams.idmp().maxIds());
+        return result.plan(plan);
     }
 }

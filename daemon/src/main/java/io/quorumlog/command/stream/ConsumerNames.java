@@ -2,6 +2,7 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.command.Replies;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Writes the consumers' names for a list of one group's pending messages, in which neighbours mostly have the same one. */
@@ -17,7 +18,10 @@ final class ConsumerNames {
     void write(final long consumer, final Replies replies) {
         if (consumer != number) {
             number = consumer;
-            name.wrap(groups.consumer().select(consumer).name());
+            name.wrap(
+                    consumer == PendingCursor.RELEASED
+                            ? new byte[0]
+                            : groups.consumer().select(consumer).name());
         }
         replies.bulk(name, 0, name.capacity());
     }

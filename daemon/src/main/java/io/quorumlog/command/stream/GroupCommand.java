@@ -33,6 +33,8 @@ public final class GroupCommand implements Handler {
                 Adds a consumer, as its first read would.
             XGROUP DELCONSUMER key group consumer
                 Deletes a consumer. Its pending messages are not delivered again.
+            XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms]] [MAXDELIVER n DEADLETTER key]]
+                Returns or replaces the policy for messages that are not acknowledged.
             """;
 
     private static final String NO_STREAM =
@@ -52,10 +54,15 @@ public final class GroupCommand implements Handler {
     private boolean isAtEnd;
     private long entriesRead = GroupRow.UNKNOWN_ENTRIES_READ;
     private @Nullable String idError;
+    private @Nullable PolicyOptions policy;
 
     @Override
     public void parse(final ArgumentCursor arguments) {
         subcommand = Subcommands.name(arguments.request());
+        if (subcommand.equals("POLICY")) {
+            policy = new PolicyOptions(arguments);
+            return;
+        }
         final boolean isCreate = subcommand.equals("CREATE");
         for (arguments.at(OPTIONS); arguments.hasNext(); ) {
             if (isCreate && arguments.accept(Keyword.MKSTREAM)) {
@@ -95,6 +102,14 @@ public final class GroupCommand implements Handler {
     }
 
     @Override
+    public boolean prefetch(final Request request, final CommandContext context) {
+        if (!id.isZero() && Lookups.select(request, KEY, context.streams())) {
+            context.streams().tree().countAfter(id);
+        }
+        return true;
+    }
+
+    @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
         if (subcommand.equals("HELP")) {
             return Subcommands.help(HELP, result);
@@ -111,6 +126,9 @@ public final class GroupCommand implements Handler {
         if (!hasGroup && !subcommand.equals("CREATE")) {
             return subcommand.equals("DESTROY") ? result.integer(0) : result.error(Lookups.noGroup(request));
         }
+        if (policy != null) {
+            return policy.apply(request, context, result);
+        }
         if (idError != null) {
             return result.error(idError);
         }
@@ -120,7 +138,10 @@ public final class GroupCommand implements Handler {
                 hasGroup
                         ? result.error("BUSYGROUP Consumer Group name already exists")
                         : create(request, hasStream, streams, result);
-            case "SETID" -> result.ok().changed(streams.operations().moveGroup(id, entriesRead));
+            case "SETID" -> {
+                context.node().blockedReaders().onChange(request.argumentBytes(KEY));
+                yield result.ok().changed(streams.operations().moveGroup(id, entriesRead));
+            }
             case "DESTROY" -> {
                 context.node().blockedReaders().onChange(request.argumentBytes(KEY));
                 yield result.integer(1).changed(streams.operations().destroyGroup());

@@ -138,7 +138,7 @@ final class GroupInfo {
             replies.arrayHeader(4);
             replies.id(pending.id());
             names.write(pending.consumer(), replies);
-            replies.integer(pending.deliveredMs());
+            replies.integer(Math.max(0, pending.deliveredMs()));
             replies.integer(pending.deliveries());
         }
     }

@@ -30,6 +30,8 @@ public final class InfoCommand implements Handler {
                 Lists a stream's consumer groups, with their pending messages and lag.
             XINFO CONSUMERS key group
                 Lists a group's consumers.
+            XINFO CONFIG key [group]
+                Returns a stream's settings from XCFGSET, or a group's policy.
             """;
 
     @Override
@@ -64,6 +66,9 @@ public final class InfoCommand implements Handler {
             return Lookups.selectGroup(request, 3, streams)
                     ? new GroupInfo(streams, plan).consumers().asListing(result)
                     : result.error(Lookups.noGroup(request));
+        }
+        if (Keyword.CONFIG.isAt(request, 1)) {
+            return ConfigCommand.describe(request, streams, plan, result);
         }
         if (Keyword.GROUPS.isAt(request, 1)) {
             return new GroupInfo(streams, plan).groups().asListing(result);

@@ -8,6 +8,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.RequestLimits;
 import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import org.jspecify.annotations.Nullable;
@@ -90,5 +91,12 @@ final class Lookups {
                     + " MiB; ask for fewer messages or streams");
         }
         return context.hasRoomForReply(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
+    }
+
+    /** The error if the cluster may still have members of version 0.3; otherwise null. */
+    static @Nullable String levelError(final String feature, final CommandContext context) {
+        return context.consensus().level() >= Level.VERSION_0_4
+                ? null
+                : LevelMessages.tooLow(context.admin().status(), feature, Level.VERSION_0_4);
     }
 }

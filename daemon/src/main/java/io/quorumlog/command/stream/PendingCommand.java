@@ -92,7 +92,8 @@ public final class PendingCommand implements Handler {
             list.replies.arrayHeader(4);
             list.replies.id(pending.id());
             names.write(pending.consumer(), list.replies);
-            list.replies.integer(groups.idleMs(pending.deliveredMs()));
+            list.replies.integer(
+                    pending.consumer() == PendingCursor.RELEASED ? -1 : groups.idleMs(pending.deliveredMs()));
             list.replies.integer(pending.deliveries());
             has = listed + 1 < count && pending.next();
         }

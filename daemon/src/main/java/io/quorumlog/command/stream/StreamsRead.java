@@ -12,6 +12,7 @@ import io.quorumlog.command.ReadOptions;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.stream.Redelivery;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
     long count;
 
     boolean isNoAck;
+    long claimMs = Redelivery.NO_CLAIM;
 
     /** The position of the group's name, which the consumer's follows; 0 if there is none. */
     int groupAt;
@@ -86,6 +88,11 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
             blockMs = arguments.timeoutMs();
         } else if (arguments.accept(Keyword.COUNT, 1)) {
             count = arguments.integer();
+        } else if (arguments.accept(Keyword.CLAIM, 1)) {
+            arguments.require(
+                    hasGroup, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+            claimMs = arguments.integer("ERR min-idle-time is not an integer or out of range");
+            arguments.require(claimMs >= 0, "ERR min-idle-time must be a positive integer");
         } else if (arguments.accept(Keyword.NOACK)) {
             arguments.require(
                     hasGroup, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.");

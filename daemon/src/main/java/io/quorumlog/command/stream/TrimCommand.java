@@ -8,6 +8,7 @@ import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Result;
+import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 
 /** XTRIM. */
@@ -30,21 +31,30 @@ public final class TrimCommand implements Handler {
 
     @Override
     public boolean prefetch(final Request request, final CommandContext context) {
-        return options.prefetch(request, context.streams());
+        return options.prefetch(request, context);
     }
 
     @Override
     public Result apply(final Request request, final CommandContext context, final Result result) {
         final Streams streams = context.streams();
-        final long excess = Lookups.select(request, 1, streams) ? options.excess(streams) : 0;
+        final Removal removal = options.removal;
+        final long excess = removal != null
+                ? removal.messages()
+                : Lookups.select(request, 1, streams) ? options.excess(streams) : 0;
         final String diskError = context.consensus().diskError(DiskUse.UPDATES, 0);
         final boolean isSmall = excess > 0 && 2 * excess < streams.row().length();
+        if (diskError != null && removal != null && !removal.isPlainTrim()) {
+            return result.error(CommandError.limit(diskError + "; until then, use XTRIM without DELREF or ACKED"));
+        }
         if (diskError != null && isSmall && smallTrims == SMALL_TRIMS) {
             return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
         }
         smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
+        if (removal != null) {
+            return options.applyPart(removal, options.isComplete, context, result);
+        }
         return excess == 0
-                ? result.integer(0)
+                ? result.integer(context.request().total())
                 : result.integer(excess).changed(streams.operations().trim(excess));
     }
 }

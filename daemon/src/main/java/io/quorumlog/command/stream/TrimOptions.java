@@ -1,29 +1,60 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Result;
+import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
-/** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n]} of XADD and XTRIM. Trimming is always exact and complete. */
+/** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n] [KEEPREF|DELREF|ACKED]} of XADD and XTRIM. Trimming is always exact and complete. */
 final class TrimOptions {
     private final StreamId minId = new StreamId();
     private @Nullable Keyword strategy;
     private long maxLength;
     private boolean isApproximate;
     private long limit;
+    private Removal.@Nullable Mode mode;
+
+    /** The next step, if the trim depends on groups. */
+    @Nullable
+    Removal removal;
+
+    /** Whether that is the last one. */
+    boolean isComplete;
+
+    private final StreamId examined = new StreamId();
 
     void reset() {
         strategy = null;
         isApproximate = false;
         limit = -1;
+        mode = null;
+        removal = null;
+    }
+
+    static Removal.@Nullable Mode acceptMode(final ArgumentCursor arguments) {
+        return arguments.accept(Keyword.KEEPREF)
+                ? Removal.Mode.KEEPREF
+                : arguments.accept(Keyword.DELREF)
+                        ? Removal.Mode.DELREF
+                        : arguments.accept(Keyword.ACKED) ? Removal.Mode.ACKED : null;
     }
 
     /** Parses the next option if it is one of these. */
     boolean accept(final ArgumentCursor arguments) {
+        if (mode == null) {
+            mode = acceptMode(arguments);
+            if (mode != null) {
+                return true;
+            }
+        }
         if (arguments.accept(Keyword.LIMIT, 1)) {
             limit = arguments.atLeast(0, "ERR The LIMIT argument must be >= 0.");
             return true;
@@ -59,15 +90,43 @@ final class TrimOptions {
     }
 
     /** Reads what {@link #excess} needs. Returns false if that must wait for the next iteration. */
-    boolean prefetch(final Request request, final Streams streams) {
-        if (strategy != Keyword.MINID) {
+    boolean prefetch(final Request request, final CommandContext context) {
+        if (strategy == null || (strategy == Keyword.MAXLEN && (mode == null || mode == Removal.Mode.KEEPREF))) {
             return true;
         }
+        final Streams streams = context.streams();
         final boolean mayRead = streams.work().mayRead();
         if (mayRead && Lookups.select(request, 1, streams)) {
-            excess(streams);
+            final long excess = excess(streams);
+            if (mode != null && mode != Removal.Mode.KEEPREF) {
+                removal = new Removal(streams, mode);
+                final long length = streams.row().length();
+                examined.set(context.request().examined);
+                isComplete = strategy == Keyword.MINID
+                        ? removal.trim(excess, streams.row().trimmed + excess, examined)
+                        : removal.trim(
+                                length + (request.command() == Command.XADD ? 1 : 0) - maxLength,
+                                streams.row().trimmed + length,
+                                examined);
+            }
         }
         return mayRead;
+    }
+
+    /** Adds the message that XADD is about to append to the last step, if it is beyond the threshold too. */
+    void include(final StreamId id, final Removal step, final StreamRow stream) {
+        if (strategy == Keyword.MINID ? id.compare(minId) < 0 : stream.length() - step.messages() >= maxLength) {
+            step.trimOne(stream.trimmed + stream.length(), id);
+        }
+    }
+
+    /** Applies a step as a part of its own. */
+    Result applyPart(final Removal step, final boolean isLast, final CommandContext context, final Result result) {
+        if (!step.isEmpty() && !step.apply()) {
+            return result.changed(false);
+        }
+        context.request().examined.set(examined);
+        return context.request().endPart(step.messages(), isLast, result.changes(step.isEmpty() ? 0 : 1));
     }
 
     /** How many of the selected stream's oldest messages must be removed. */

@@ -12,18 +12,22 @@ import io.quorumlog.command.Result;
 import io.quorumlog.command.reply.MessageList;
 import io.quorumlog.command.reply.MessageRange;
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.Redelivery;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.group.ConsumerRow;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.Prefetcher;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,12 @@ public final class XReadGroup extends StreamsRead {
                     + " just return an empty result set.";
 
     private static final int STEPS_PER_PART = 100;
+
+    /** As the count of a part: it is a message's last allowed delivery. */
+    private static final int LAST_DELIVERY = -1;
+
+    private static final int ANY = -1;
+    private static final int NONE = -2;
 
     /**
      * @param after null for new messages; otherwise the consumer's pending messages after this ID are wanted
@@ -59,6 +69,13 @@ public final class XReadGroup extends StreamsRead {
     private int changes;
     private int sourceBytes;
     private long planBytes;
+    private long nextDueMs;
+
+    /** The only source that may deliver, because it has a last allowed delivery; otherwise whether ANY or NONE may have one. */
+    private int alone;
+
+    private boolean hasPolicy;
+
     /** The reply for the sources before {@link #position}; null between attempts. */
     private @Nullable ReplyPlan parts;
 
@@ -100,7 +117,18 @@ public final class XReadGroup extends StreamsRead {
 
     @Override
     public byte[] group() {
-        return group.byteArray();
+        return ByteBuffer.allocate(Long.BYTES + group.capacity())
+                .putLong(claimMs)
+                .put(group.byteArray())
+                .array();
+    }
+
+    /** At most a minute, because the wall clock may jump. */
+    @Override
+    public long dueInMs() {
+        return nextDueMs == Policy.NEVER
+                ? Long.MAX_VALUE
+                : Math.max(1, Math.min(60_000, Math.max(0, nextDueMs) - groups.nowMs()));
     }
 
     @Override
@@ -124,6 +152,8 @@ public final class XReadGroup extends StreamsRead {
             }
             share = error == null ? share : 0; // An error must not hide what is delivered already.
 
+            alone = chooseAlone();
+            nextDueMs = Policy.NEVER;
             parts = new ReplyPlan(context);
             position = 0;
             answeredStreams = 0;
@@ -141,7 +171,81 @@ public final class XReadGroup extends StreamsRead {
         if (answeredStreams == 0 && continues && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
             return result.outcome(Outcome.YIELD).changes(changes);
         }
+        nextDueMs = continues && (claimMs != Redelivery.NO_CLAIM || hasPolicy)
+                ? Math.min(nextDueMs, groups.nowMs() + 1000)
+                : nextDueMs;
         return reply(planned, result).changes(changes).repeatable(hasParts());
+    }
+
+    /** The search starts at a varying source, so that neither kind of delivery starves the other. */
+    private int chooseAlone() {
+        if (!resumed.isEmpty()) {
+            return resumed.getFirst().count() == LAST_DELIVERY
+                    ? resumed.getFirst().position()
+                    : NONE;
+        }
+        final int start = Hashing.hash(context.log().lastIndex()) >>> 1;
+        for (int i = 0; hasPolicy && sources.size() > 1 && i < sources.size(); i++) {
+            final int at = (start % sources.size() + i) % sources.size();
+            if (sources.get(at).after() == null && select(sources.get(at))) {
+                final Redelivery next = new Redelivery(streams, claimMs);
+                if (!next.plan(1, true, true)) {
+                    break;
+                }
+                if (next.size() > 0) {
+                    return next.isLast ? at : NONE;
+                }
+            }
+        }
+        return ANY;
+    }
+
+    private boolean mayRedeliver() {
+        return claimMs != Redelivery.NO_CLAIM || !groups.row().policy().equals(Policy.OFF);
+    }
+
+    /** May be true in vain. */
+    private boolean hasDue() {
+        final Redelivery next = new Redelivery(streams, claimMs);
+        return !next.plan(1, false, true) || next.size() > 0 || next.onlyCleansUp();
+    }
+
+    private Outcome redeliver(final Source source, final boolean isSeenDue, final ReplyPlan planned) {
+        final Redelivery delivery = new Redelivery(streams, claimMs);
+        final long room = isNoAck ? share : streams.roomForPending();
+        if (!delivery.plan(
+                (int) (room > 0 ? Math.min(share, room) : share), room > 0, alone != NONE && answeredStreams == 0)) {
+            return Outcome.YIELD;
+        }
+        if (delivery.size() > 0 || delivery.onlyCleansUp() || isSeenDue) {
+            expectReply(source.name().capacity() + 2 * IdList.BYTES_PER_ID * delivery.size());
+            if (delivery.apply(!isNoAck)) {
+                changes++;
+            } else if (delivery.size() > 0 || delivery.onlyCleansUp()) {
+                return Outcome.AFTER_APPENDS_RESUME;
+            }
+            streams.work().addSteps(STEPS_PER_PART);
+        }
+        if (delivery.onlyCleansUp()) {
+            return Outcome.YIELD;
+        }
+        nextDueMs = Math.min(nextDueMs, delivery.nextDueMs);
+        if (delivery.size() > 0) {
+            final ReplyPlan part = new ReplyPlan(context);
+            part.replies.arrayHeader(delivery.ids.size());
+            MessageList.addTo(
+                    part,
+                    streams.snapshot(),
+                    delivery.ids,
+                    claimMs == Redelivery.NO_CLAIM ? new IdList() : delivery.history);
+            addStream(source.name(), planned).addAll(part);
+            alone = delivery.isLast ? position : alone;
+            if (hasParts()) {
+                context.onPart(new RequestPart(
+                        position, delivery.isLast ? LAST_DELIVERY : delivery.ids.size(), MessageRange.LOWEST, part));
+            }
+        }
+        return Outcome.TAKEN;
     }
 
     private boolean hasParts() {
@@ -166,6 +270,9 @@ public final class XReadGroup extends StreamsRead {
             }
             final Source source = sources.get(position);
             final StreamId after = source.after();
+            if (alone >= 0 && alone != position) {
+                continue;
+            }
             try {
                 final Outcome outcome =
                         after == null ? deliverNew(source, planned) : deliverAgain(source, after, planned);
@@ -188,7 +295,10 @@ public final class XReadGroup extends StreamsRead {
             if (error != null) {
                 return error;
             }
-            if (source.after() != null || hasNew()) {
+            hasPolicy |= !groups.row().policy().equals(Policy.OFF);
+            if (source.after() != null
+                    || hasNew()
+                    || (mayRedeliver() && groups.row().pending() > 0)) {
                 final long pending = source.after() == null ? 0 : wantedHistory();
                 answering++;
                 planBytes += 3 * ReplyPlan.PART_BYTES
@@ -199,6 +309,7 @@ public final class XReadGroup extends StreamsRead {
         }
         share = Math.max(1, Lookups.MAX_MESSAGES / Math.max(1, answering));
         share = count > 0 ? (int) Math.min(count, share) : share;
+        planBytes += hasPolicy || claimMs != Redelivery.NO_CLAIM ? 2L * IdList.BYTES_PER_ID * share * answering : 0;
         return Lookups.memoryError(planBytes, context);
     }
 
@@ -211,8 +322,8 @@ public final class XReadGroup extends StreamsRead {
 
     private @Nullable CommandError check(final Source source) {
         if (!streams.select(source.name(), 0, source.name().capacity()) || !groups.select(group, 0, group.capacity())) {
-            return CommandError.of(
-                    Lookups.noStreamOrGroup(source.name().byteArray(), group()) + " in XREADGROUP with GROUP option");
+            return CommandError.of(Lookups.noStreamOrGroup(source.name().byteArray(), group.byteArray())
+                    + " in XREADGROUP with GROUP option");
         }
         CommandError error = source.error() == null ? null : CommandError.of(source.error());
         if (error == null && !streams.hasRoom(true) && !groups.consumer().select(consumer, 0, consumer.capacity())) {
@@ -220,6 +331,7 @@ public final class XReadGroup extends StreamsRead {
         }
         if (error == null && source.after() == null && !isNoAck && hasNew()) {
             error = Lookups.pendingError(streams, 1);
+            error = error != null && mayRedeliver() && hasDue() ? null : error;
         }
         return error;
     }
@@ -267,6 +379,9 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.TAKEN;
         }
         final boolean isSeenDue = selectConsumer();
+        if (share > 0 && mayRedeliver()) {
+            return redeliver(source, isSeenDue, planned);
+        }
         final long room = isNoAck || streams.allowsLargeGroups() ? share : Math.min(share, streams.roomForPending());
         final int most = (int) Math.min(room, groups.row().lag(streams.tree()));
         if (most == 0 && !isSeenDue) {

@@ -54,6 +54,8 @@ final class TransactionRun implements Transaction.Run {
             Command.EXPIREAT,
             Command.PEXPIREAT);
 
+    private static final Set<Command> DELETING = EnumSet.of(Command.XDEL, Command.XDELEX, Command.XACKDEL);
+
     private static final String DISCARDED = "Transaction discarded because of: ";
     private static final int MAX_SECONDS = 10;
     /** A user who may only read must not hold up the writers for long. */
@@ -118,7 +120,7 @@ final class TransactionRun implements Transaction.Run {
                     return refusal;
                 }
                 mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
-                deletedIds += request.command() == Command.XDEL ? request.argumentCount() - 2 : 0;
+                deletedIds += DELETING.contains(request.command()) ? request.argumentCount() - 2 : 0;
                 if (!BOUNDED.contains(request.command())) {
                     maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
                 }

@@ -32,17 +32,28 @@ public record BackupList(Path backup) implements OfflineTask {
 
     @Override
     public void run(final Writer output) throws IOException {
+        final List<String> failures = new ArrayList<>();
         try {
             for (final Path directory : Chain.require(backup)) {
-                final Chain chain = Chain.read(directory);
-                final RestoreRange first = RestoreRange.of(chain);
-                line(output, "backup", directory + " of cluster " + chain.clusterId());
-                line(output, "restores", first.describe(chain));
-                listDeletions(chain, first.index, output);
+                try {
+                    list(Chain.read(directory), output);
+                } catch (IOException e) {
+                    failures.add(FileErrors.describe(e));
+                }
             }
         } catch (IOException e) {
-            throw new StorageException(FileErrors.describe(e), e);
+            failures.add(FileErrors.describe(e));
         }
+        if (!failures.isEmpty()) {
+            throw new StorageException(String.join("; ", failures));
+        }
+    }
+
+    private static void list(final Chain chain, final Writer output) throws IOException {
+        final RestoreRange first = RestoreRange.of(chain);
+        line(output, "backup", chain.directory() + " of cluster " + chain.clusterId());
+        line(output, "restores", first.describe(chain));
+        listDeletions(chain, first.index, output);
     }
 
     private static void listDeletions(final Chain chain, final long earliest, final Writer output) throws IOException {

@@ -83,8 +83,20 @@ public record Restore(
         final List<Path> chains = Chain.require(backup);
         final List<String> ranges = new ArrayList<>();
         for (int i = chains.size() - 1; i >= 0; i--) {
-            final Chain chain = Chain.read(chains.get(i));
-            final RestoreRange first = RestoreRange.of(chain);
+            final Chain chain;
+            final RestoreRange first;
+            try {
+                chain = Chain.read(chains.get(i));
+                first = RestoreRange.of(chain);
+            } catch (IOException e) {
+                throw new IOException(
+                        FileErrors.describe(e)
+                                + (i > 0
+                                        ? "; to restore an older backup, name its directory, such as "
+                                                + chains.get(i - 1)
+                                        : ""),
+                        e);
+            }
             if (first.index < beforeIndex
                     && first.timestampMs < beforeMs
                     && (beforeIndex == END || beforeIndex <= chain.completeIndex() + 1)

@@ -2,7 +2,9 @@ package io.quorumlog.node.offline;
 
 import static io.quorumlog.node.offline.OfflineTask.line;
 
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.PolicyRows;
 import io.quorumlog.stream.RowAudit;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.OfflineChanges;
@@ -16,6 +18,7 @@ import java.io.Writer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /** Checks the table of a restored log, and appends the changes that the new cluster needs. */
@@ -28,10 +31,13 @@ final class RestoredTable {
     private final StreamRow stream = new StreamRow();
     private final long nowMs = System.currentTimeMillis();
     private final List<String> losses = new ArrayList<>();
+    private final RowMap rows;
+    private final UnsafeBuffer policy = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES]);
     private long expired;
     private long messages;
 
-    private RestoredTable(final ReplicaLog log, final boolean clearsExpiry) {
+    private RestoredTable(final ReplicaLog log, final RowMap rows, final boolean clearsExpiry) {
+        this.rows = rows;
         changes = new OfflineChanges(log);
         this.clearsExpiry = clearsExpiry;
     }
@@ -45,7 +51,7 @@ final class RestoredTable {
         }
         final RowMap rows = table.rows();
         final RowAudit audit = RowAudit.of(rows);
-        final RestoredTable restored = new RestoredTable(log, clearsExpiry);
+        final RestoredTable restored = new RestoredTable(log, rows, clearsExpiry);
         rows.forEach(StreamRow.TYPE, restored::visit);
         RestoredWriters.fence(rows, log.clusterIdLow(), restored.changes);
         restored.changes.append();
@@ -66,6 +72,17 @@ final class RestoredTable {
     private void visit(final Row row) {
         stream.decode(row);
         messages += stream.length;
+        final Row found = new Row();
+        final int length = PolicyRows.encode(stream, 0, policy);
+        final long maxAgeMs = rows.find(policy, 0, PolicyRows.KEY_LENGTH, found) ? PolicyRows.maxAgeMs(found) : 0;
+        if (maxAgeMs > 0 && clearsExpiry) {
+            changes.put(policy, PolicyRows.KEY_LENGTH, length);
+        } else if (maxAgeMs > 0 && stream.length > 0 && expired++ < MAX_NAMED) {
+            losses.add(BackupList.name(stream) + ": MAXAGE deletes "
+                    + (stream.lastId.compare(Math.max(0, nowMs - maxAgeMs), 0) < 0
+                            ? "all " + stream.length + " messages"
+                            : "any message before " + Instant.ofEpochMilli(nowMs - maxAgeMs)));
+        }
         if (stream.expiresAtMs != 0 && clearsExpiry) {
             stream.expiresAtMs = 0;
             changes.put(stream.buffer, stream.keyLength, stream.encodeValue());

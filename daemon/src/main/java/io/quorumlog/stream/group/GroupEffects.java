@@ -20,6 +20,10 @@ final class GroupEffects {
         return room > 0;
     }
 
+    void useReserved(final int bytes) {
+        room = bytes;
+    }
+
     int room() {
         return room;
     }

@@ -17,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  'G' | stream number (8) | group number (8) | 'c' | name         {@link ConsumerRow}: its number
  *  'G' | stream number (8) | group number (8) | 'n' | number (8)   {@link ConsumerRow}
  *  'G' | stream number (8) | group number (8) | 'p' | ID (16)      {@link PendingCursor}
+ * 'G' | stream number (8) | group number (8) | 'd'                 the name of the dead-letter stream
  * </pre>
  */
 public final class GroupKey {
@@ -26,6 +27,7 @@ public final class GroupKey {
     static final byte CONSUMER_NAME = 'c';
     static final byte CONSUMER = 'n';
     static final byte PENDING = 'p';
+    static final byte DEAD_LETTER = 'd';
 
     // The lengths of the prefixes.
     static final int OF_STREAM = 1 + Long.BYTES;

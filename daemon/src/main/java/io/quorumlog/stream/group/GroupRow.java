@@ -2,16 +2,18 @@ package io.quorumlog.stream.group;
 
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.RowMap;
 import java.util.Arrays;
 
-/** A consumer group's row, decoded. The value is the fields in the order below, of eight bytes each. */
+/** A consumer group's row, decoded. The value is the fields in the order below, of eight bytes each. Those after the seventh
+ * are 0 if they are missing, and version 0.3 ignores them. */
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
 
     private static final int PENDING_FIELD = 4;
-    static final int VALUE_LENGTH = 7 * Long.BYTES;
+    private static final int VALUE_LENGTH = 13 * Long.BYTES;
     static final int MAX_EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM + Groups.MAX_NAME_LENGTH + VALUE_LENGTH;
 
@@ -25,6 +27,15 @@ public final class GroupRow {
 
     /** Consumers are numbered from 1. */
     public long lastConsumer;
+
+    /** Of new messages, and of those that XREADGROUP has delivered again in their place. */
+    public long deliveries;
+
+    /** One more than the added messages that the group has received or was told to skip; 0 if that is unknown. */
+    long passed;
+
+    public long deadLetters;
+    Policy policy = Policy.OFF;
 
     public final GroupKey key;
     public long streamNumber;
@@ -58,7 +69,7 @@ public final class GroupRow {
 
     /** The number of live messages that the group has yet to receive. Reads at most one node per level of the index. */
     public long lag(final StreamTree tree) {
-        return tree.hasAfter(lastId) ? tree.end() - tree.rankAfter(lastId) : 0;
+        return tree.countAfter(lastId);
     }
 
     public void decodeValue() {
@@ -68,9 +79,34 @@ public final class GroupRow {
         pending = key.field(PENDING_FIELD);
         consumers = key.field(5);
         lastConsumer = key.field(6);
+        deliveries = optional(7);
+        passed = optional(8);
+        deadLetters = optional(9);
+        if (policy.redeliverMs() != optional(10)
+                || policy.backoffMs() != optional(11)
+                || policy.maxDeliveries() != optional(12)) {
+            policy = optional(10) + optional(12) == 0
+                    ? Policy.OFF
+                    : new Policy(optional(10), optional(11), optional(12));
+        }
     }
 
-    void encodeValue() {
+    private long optional(final int field) {
+        return field * Long.BYTES < key.row.valueLength() ? key.field(field) : 0;
+    }
+
+    public Policy policy() {
+        return policy;
+    }
+
+    /** The messages that were trimmed or deleted before the group got them, since its creation or its last SETID. */
+    public long removedUnread(final StreamRow stream, final long lag) {
+        final long read = passed > 0 ? passed - 1 : entriesRead;
+        return read < 0 ? 0 : Math.max(0, stream.entriesAdded - read - lag);
+    }
+
+    /** Returns its length. */
+    int encodeValue() {
         key.setField(0, number);
         key.setField(1, lastId.ms());
         key.setField(2, lastId.sequence());
@@ -78,5 +114,12 @@ public final class GroupRow {
         key.setField(PENDING_FIELD, pending);
         key.setField(5, consumers);
         key.setField(6, lastConsumer);
+        key.setField(7, deliveries);
+        key.setField(8, passed);
+        key.setField(9, deadLetters);
+        key.setField(10, policy.redeliverMs());
+        key.setField(11, policy.backoffMs());
+        key.setField(12, policy.maxDeliveries());
+        return policy.equals(Policy.OFF) ? 9 * Long.BYTES : VALUE_LENGTH;
     }
 }

@@ -49,6 +49,9 @@ public final class GroupWriter {
     private final PendingEditor editor;
     private final GroupKey key;
     private final StreamId position = new StreamId();
+    private final DueIndexes due;
+    private final StreamId lastReleased = new StreamId();
+    private long releaseOrder;
     private boolean isConsumerActive;
     private long numberedIndex;
     private long numbersAtIndex;
@@ -59,7 +62,9 @@ public final class GroupWriter {
             final Proposer proposer,
             final StreamRow stream,
             final GroupRow group,
-            final ConsumerRow consumer) {
+            final ConsumerRow consumer,
+            final DueIndexes due) {
+        this.due = due;
         this.log = log;
         this.rows = rows;
         this.proposer = proposer;
@@ -68,7 +73,7 @@ public final class GroupWriter {
         this.consumer = consumer;
         loser = new ConsumerRow(rows, group);
         effects = new GroupEffects(proposer);
-        editor = new PendingEditor(rows, group, effects);
+        editor = new PendingEditor(rows, group, effects, due);
         key = new GroupKey(rows);
     }
 
@@ -105,6 +110,11 @@ public final class GroupWriter {
     /** Returns false if Raft accepts nothing now. */
     public boolean reserve(final int effectBytes) {
         return effects.reserve(effectBytes);
+    }
+
+    /** Like {@link #reserve}, for bytes that are part of a stream's reservation. */
+    public void useReserved(final int effectBytes) {
+        effects.useReserved(effectBytes);
     }
 
     /** Whether the reservation covers {@link #activateConsumer}, and another {@link #assign} or {@link #acknowledge}. */
@@ -152,6 +162,25 @@ public final class GroupWriter {
         group.pending = 0;
         group.consumers = 0;
         group.lastConsumer = 0;
+        group.deliveries = 0;
+        group.deadLetters = 0;
+        group.policy = Policy.OFF;
+    }
+
+    /** Starts to count the messages that are removed unread. */
+    public void setLag(final long lag) {
+        group.passed = 1 + stream.entriesAdded - lag;
+    }
+
+    public void setPolicy(final Policy policy, final byte[] deadLetterStream) {
+        group.policy = policy;
+        due.forget();
+        key.begin(group, GroupKey.DEAD_LETTER).buffer.putBytes(key.length, deadLetterStream);
+        if (policy.maxDeliveries() > 0) {
+            effects.put(key, deadLetterStream.length);
+        } else {
+            effects.delete(key);
+        }
     }
 
     public void moveTo(final StreamId lastId, final long entriesRead) {
@@ -190,8 +219,7 @@ public final class GroupWriter {
             consumer.store(effects);
             isConsumerActive = false;
         }
-        group.encodeValue();
-        effects.put(group.key, GroupRow.VALUE_LENGTH);
+        effects.put(group.key, group.encodeValue());
     }
 
     // Consumers. These methods concern the one that was selected by its name.
@@ -267,6 +295,11 @@ public final class GroupWriter {
                 assign(tree.id(), nowMs, 1);
             }
         }
+        if (group.passed == 0) {
+            setLag(tree.end() - first);
+        }
+        group.passed += count;
+        group.deliveries += count;
         return count;
     }
 
@@ -284,23 +317,35 @@ public final class GroupWriter {
 
     /** Makes a message pending for the active consumer, whether or not it was pending. */
     public void assign(final StreamId id, final long timeMs, final long deliveries) {
-        release(editor.find(id));
+        takeFrom(editor.find(id));
         editor.set(id, consumer.number, timeMs, deliveries);
         consumer.pending++;
         group.pending++;
     }
 
+    /** Makes a message pending without a consumer. Rising IDs share their place in the order of release, and so their run. */
+    public void release(final StreamId id, final long nowMs, final long deliveries) {
+        releaseOrder = Math.max(nowMs << 10, releaseOrder + (id.compare(lastReleased) > 0 ? 0 : 1));
+        lastReleased.set(id);
+        takeFrom(editor.find(id));
+        editor.set(id, PendingCursor.RELEASED, Long.MIN_VALUE / 2 + releaseOrder, deliveries);
+        group.pending++;
+    }
+
     /** Removes a message that is pending. */
     public void acknowledge(final StreamId id) {
-        release(editor.find(id));
+        takeFrom(editor.find(id));
         editor.remove();
     }
 
-    private void release(final long owner) {
+    private void takeFrom(final long owner) {
         if (owner == PendingEditor.NOBODY) {
             return;
         }
         group.pending--;
+        if (owner == PendingCursor.RELEASED) {
+            return;
+        }
         if (isConsumerActive && owner == consumer.number) {
             consumer.pending--;
             return;

@@ -5,6 +5,7 @@ import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumer groups of the {@linkplain Streams#select selected} stream. {@link #select} chooses the group that the other
@@ -27,15 +28,22 @@ public final class Groups {
     private final PendingCursor pending;
     private final GroupWriter writer;
     private final GroupKey probe;
+    private final DueIndexes due;
     private long wallMs;
 
-    public Groups(final ReplicaLog log, final RowMap rows, final Proposer proposer, final StreamRow stream) {
+    public Groups(
+            final ReplicaLog log,
+            final RowMap rows,
+            final Proposer proposer,
+            final StreamRow stream,
+            final int rangeRuns) {
         this.rows = rows;
         this.stream = stream;
         group = new GroupRow(rows);
         consumer = new ConsumerRow(rows, group);
         pending = new PendingCursor(rows, group);
-        writer = new GroupWriter(log, rows, proposer, stream, group, consumer);
+        due = new DueIndexes(this, log, proposer.staged(), rangeRuns);
+        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due);
         probe = new GroupKey(rows);
     }
 
@@ -50,7 +58,34 @@ public final class Groups {
 
     /** The time since a delivery or a consumer's last request. One far in the future counts as older than any other. */
     public long idleMs(final long sinceMs) {
-        return sinceMs - wallMs > MAX_SKEW_MS ? wallMs : Math.max(0, wallMs - sinceMs);
+        if (PendingCursor.isReleased(sinceMs)) {
+            return Long.MAX_VALUE;
+        }
+        return isInFuture(sinceMs) ? wallMs : Math.max(0, wallMs - sinceMs);
+    }
+
+    boolean isInFuture(final long timeMs) {
+        return timeMs - wallMs > MAX_SKEW_MS;
+    }
+
+    /** Only on the leader. */
+    public DueIndex due(final DueOrder order) {
+        return due.of(order);
+    }
+
+    /** The selected group's dead-letter stream, or null. */
+    public byte @Nullable [] deadLetterStream() {
+        if (group.policy().maxDeliveries() == 0
+                || !probe.begin(group, GroupKey.DEAD_LETTER).find()) {
+            return null;
+        }
+        final byte[] name = new byte[probe.row.valueLength()];
+        probe.row.buffer().getBytes(probe.row.valueOffset(), name);
+        return name;
+    }
+
+    public boolean select(final DirectBuffer name) {
+        return select(name, 0, name.capacity());
     }
 
     /** The number of groups of all streams. */

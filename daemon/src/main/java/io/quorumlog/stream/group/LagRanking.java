@@ -21,10 +21,22 @@ public final class LagRanking {
         int nameLength;
         long lag;
         long pending;
+        long oldestPendingMs;
+        long deliveries;
+        long deadLetters;
+        long removedUnread;
+        long rank;
 
         GroupLags.Group toGroup() {
             return new GroupLags.Group(
-                    GroupLags.text(stream, streamLength), GroupLags.text(name, nameLength), lag, pending);
+                    GroupLags.text(stream, streamLength),
+                    GroupLags.text(name, nameLength),
+                    lag,
+                    pending,
+                    oldestPendingMs,
+                    deliveries,
+                    deadLetters,
+                    removedUnread);
         }
     }
 
@@ -39,10 +51,16 @@ public final class LagRanking {
     }
 
     /** The earlier group wins a tie, so that the same groups stay listed. */
-    public void add(final StreamRow stream, final GroupRow group, final long lag) {
+    public void add(final StreamRow stream, final GroupRow group, final long lag, final long oldestPendingMs) {
         int at = listed();
         final Place place = places[at];
-        while (at > 0 && places[at - 1].lag + places[at - 1].pending < lag + group.pending) {
+        place.oldestPendingMs = oldestPendingMs;
+        place.deliveries = group.deliveries;
+        place.deadLetters = group.deadLetters;
+        place.removedUnread = group.removedUnread(stream, lag);
+        // A group that has lost messages may have no backlog.
+        place.rank = lag + group.pending + Math.min(1, place.deadLetters + place.removedUnread);
+        while (at > 0 && places[at - 1].rank < place.rank) {
             places[at] = places[at - 1];
             at--;
         }
@@ -68,5 +86,9 @@ public final class LagRanking {
                 totalLag,
                 totalPending,
                 Arrays.stream(places, 0, listed()).map(Place::toGroup).toList());
+    }
+
+    public boolean hasPending() {
+        return totalPending > 0;
     }
 }

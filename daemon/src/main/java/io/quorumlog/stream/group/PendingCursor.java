@@ -14,6 +14,10 @@ import java.util.function.LongPredicate;
  */
 public final class PendingCursor {
     public static final long ANY_CONSUMER = 0;
+
+    /** The consumer of messages after XNACK. Their time is negative, and gives the order of release. */
+    public static final long RELEASED = -1;
+
     public static final LongPredicate ANY_TIME = unused -> true;
 
     public final GroupKey key;
@@ -21,6 +25,7 @@ public final class PendingCursor {
     private final GroupRow group;
     private final Varints input = new Varints();
     private final StreamId id = new StreamId();
+    private final StreamId lastOfRun = new StreamId();
     private long consumer;
     private long deliveredMs;
     private long deliveries;
@@ -109,5 +114,13 @@ public final class PendingCursor {
 
     public long deliveries() {
         return deliveries;
+    }
+
+    public static boolean isReleased(final long deliveredMs) {
+        return deliveredMs < 0;
+    }
+
+    StreamId lastOfRun() {
+        return lastOfRun.set(key.numberInRow(GroupKey.OF_KIND), key.numberInRow(GroupKey.OF_KIND + Long.BYTES));
     }
 }

@@ -41,6 +41,7 @@ final class PendingEditor {
     private final GroupEffects effects;
     private final PendingCursor cursor;
     private final GroupKey key;
+    private final DueIndexes due;
 
     /** In the order of IDs. A removed message belongs to {@link #NOBODY}. */
     private final long[] held = new long[CAPACITY * FIELDS];
@@ -58,7 +59,8 @@ final class PendingEditor {
     private int unwrittenBytes;
     private int loads;
 
-    PendingEditor(final RowMap rows, final GroupRow group, final GroupEffects effects) {
+    PendingEditor(final RowMap rows, final GroupRow group, final GroupEffects effects, final DueIndexes due) {
+        this.due = due;
         this.group = group;
         this.effects = effects;
         cursor = new PendingCursor(rows, group);
@@ -193,6 +195,7 @@ final class PendingEditor {
             next = skipRemoved(next + FIELDS);
         } while (next < end && position < limit && isSameDelivery(first, next));
         effects.put(key.begin(group, GroupKey.PENDING).add(ms).add(sequence), position - valueOffset);
+        due.onRun(ms, sequence, held[first + TIME], held[first + DELIVERIES]);
         return next;
     }
 

@@ -71,6 +71,10 @@ public final class StreamTree {
         return end > first && after.compare(root.ms(root.size() - 1), root.sequence(root.size() - 1)) < 0;
     }
 
+    public long countAfter(final StreamId after) {
+        return hasAfter(after) ? end - (after.isZero() ? first : rankAfter(after)) : 0;
+    }
+
     /** The rank of the first live message with at least this ID, or {@link #end()}. */
     public long rankFrom(final StreamId from) {
         return rank(from, 1);

@@ -8,16 +8,21 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * With the committed log as the witness: a message that a group has passed is pending until it is acknowledged or deleted,
+ * With the committed log as the witness: a message that a group has passed is pending until it is acknowledged, removed on purpose or dead-lettered once,
  * an acknowledged one is never pending again, and each reply fits a state that was current during its request.
  */
 public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
     public static final String STREAM = "jobs";
+    public static final String DEAD_LETTERS = "dead";
+    public static final int MAX_DELIVERIES = 2;
+    public static final int MAX_AGE_MS = 400;
 
     private record State(ObservedGroup group, List<Message> messages) {
         boolean isPending(final String id) {
@@ -33,6 +38,16 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
     /** The IDs that a client has sent in an XACK. */
     private final Set<String> acknowledged = new HashSet<>();
 
+    private final Set<String> deleted = new HashSet<>();
+    private final Set<String> fatal = new HashSet<>();
+
+    /** The IDs that the current batch has added to the dead-letter stream. */
+    private final Set<String> dead = new HashSet<>();
+
+    /** Requests for one message with NOACK. */
+    private int untracked;
+
+    private int deadLetters;
     private boolean isUsed;
 
     DeliveryIsAtLeastOnce(final TableIsReplay tables, final StreamsAreLinearizable streams) {
@@ -60,6 +75,26 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
 
     public void onAcknowledgementSent(final List<String> ids) {
         acknowledged.addAll(ids);
+    }
+
+    public void onDeletionSent(final List<String> ids) {
+        deleted.addAll(ids);
+    }
+
+    public void onFatalSent(final List<String> ids) {
+        fatal.addAll(ids);
+    }
+
+    public void onNoAckSent() {
+        untracked++;
+    }
+
+    public boolean hasPolicy() {
+        return current().group().hasPolicy();
+    }
+
+    public int deadLetters() {
+        return deadLetters;
     }
 
     public void onAcknowledged(final int since, final List<String> ids) {
@@ -90,6 +125,12 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
 
     @Override
     void onCommitted(final ObservedEntry entry) {
+        if (isUsed
+                && entry.kind() == RecordKind.MESSAGE
+                && Message.of(entry).stream().equals(DEAD_LETTERS)
+                && !dead.add(Message.of(entry).value().split(" ", -1)[4])) {
+            throw broken(Message.of(entry) + " is dead-lettered twice");
+        }
         if (!isUsed || entry.kind() != RecordKind.TABLE) {
             return;
         }
@@ -98,10 +139,38 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
                 ObservedGroup.of(tables.rowsAfter(entry.index(), entry.term())),
                 streams.stream(streams.now(), STREAM).messages());
         states.add(after);
-        final String fault = fault(before, after);
+        final String fault = Stream.of(
+                        fault(before, after), deadLetterFault(before, after), removalFault(after, entry.timestampMs()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        deadLetters += dead.size();
+        dead.clear();
         if (fault != null) {
             throw broken("after " + entry + ", " + fault + ": " + before.group() + " became " + after.group());
         }
+    }
+
+    private String deadLetterFault(final State before, final State after) {
+        return dead.stream()
+                .filter(id -> !before.isPending(id)
+                        || after.isPending(id)
+                        || (before.group().deliveries().get(id) < MAX_DELIVERIES && !fatal.contains(id)))
+                .map(id -> id + " is dead-lettered too early, or not acknowledged in the same step")
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The previous state of the stream already shows the batch's MAXLEN. */
+    private String removalFault(final State after, final long nowMs) {
+        return streams.stream(Math.max(0, streams.now() - 1), STREAM).messages().stream()
+                .filter(message -> streams.names().contains(STREAM)
+                        && !after.messages().contains(message)
+                        && !deleted.contains(message.id())
+                        && message.compareTo((nowMs - MAX_AGE_MS) + "-0") >= 0)
+                .map(message -> message.id() + " is removed without a reason")
+                .findFirst()
+                .orElse(null);
     }
 
     private String fault(final State before, final State after) {
@@ -110,6 +179,7 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
             counts.merge(consumer, 1L, Long::sum);
             counts.merge(ObservedGroup.TOTAL, 1L, Long::sum);
         }
+        counts.remove(ObservedGroup.RELEASED);
         if (!counts.equals(after.group().counts())) {
             return "the counts do not match the pending messages";
         }
@@ -125,7 +195,9 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
             final boolean isPassed = message.compareTo(after.group().lastId()) <= 0;
             final boolean wasPending = before.isPending(message.id());
             final boolean isPending = after.isPending(message.id());
-            if (!isPending && ((isNew && isPassed) || (wasPending && !acknowledged.contains(message.id())))) {
+            if (!isPending
+                    && ((isNew && isPassed && --untracked < 0)
+                            || (wasPending && !dead.contains(message.id()) && !acknowledged.contains(message.id())))) {
                 return message.id() + " is neither pending nor acknowledged";
             }
             if (isPending && !wasPending && !isNew) {

@@ -17,7 +17,14 @@ import java.util.TreeMap;
  * @param pending the consumer of each pending message, by the message's ID
  * @param counts the stored numbers of pending messages that are not 0, by consumer, and under {@link #TOTAL} the group's
  */
-record ObservedGroup(long number, String lastId, SortedMap<String, String> pending, Map<String, Long> counts) {
+record ObservedGroup(
+        long number,
+        String lastId,
+        SortedMap<String, String> pending,
+        Map<String, Long> counts,
+        Map<String, Long> deliveries,
+        boolean hasPolicy) {
+    static final String RELEASED = "";
     static final String TOTAL = "*";
 
     private static final int KIND_IN_KEY = 17;
@@ -27,12 +34,15 @@ record ObservedGroup(long number, String lastId, SortedMap<String, String> pendi
         String lastId = "0-0";
         final SortedMap<String, String> pending = new TreeMap<>();
         final Map<String, Long> counts = new HashMap<>();
-        final Map<Long, String> names = new HashMap<>();
+        final Map<Long, String> names = new HashMap<>(Map.of(-1L, RELEASED));
+        final Map<String, Long> deliveries = new HashMap<>();
+        boolean hasPolicy = false;
         for (final Map.Entry<byte[], byte[]> row : rows.entrySet()) {
             final byte[] key = row.getKey();
             final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(LITTLE_ENDIAN);
             if (key[0] == 'g') {
                 number = value.getLong();
+                hasPolicy = value.capacity() > 9 * Long.BYTES;
                 lastId = value.getLong() + "-" + value.getLong();
                 counts.put(TOTAL, value.getLong(4 * Long.BYTES));
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'n') {
@@ -42,17 +52,21 @@ record ObservedGroup(long number, String lastId, SortedMap<String, String> pendi
                 names.put(ByteBuffer.wrap(key).order(BIG_ENDIAN).getLong(KIND_IN_KEY + 1), name);
                 counts.put(name, count);
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'p') {
-                addRun(value, names, pending);
+                addRun(value, names, pending, deliveries);
             }
         }
         counts.values().removeIf(count -> count == 0);
-        return new ObservedGroup(number, lastId, pending, counts);
+        return new ObservedGroup(number, lastId, pending, counts, deliveries, hasPolicy);
     }
 
-    private static void addRun(final ByteBuffer run, final Map<Long, String> names, final Map<String, String> pending) {
+    private static void addRun(
+            final ByteBuffer run,
+            final Map<Long, String> names,
+            final Map<String, String> pending,
+            final Map<String, Long> deliveries) {
         final String consumer = names.getOrDefault(next(run), "nobody");
         next(run);
-        next(run);
+        final long count = next(run);
         long ms = 0;
         long sequence = 0;
         while (run.hasRemaining()) {
@@ -60,6 +74,7 @@ record ObservedGroup(long number, String lastId, SortedMap<String, String> pendi
             ms += later;
             sequence = next(run) + (later == 0 ? sequence : 0);
             pending.put(ms + "-" + sequence, consumer);
+            deliveries.put(ms + "-" + sequence, count);
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.TreeMap;
 import java.util.WeakHashMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A stream as the committed log describes it, decoded without the product's classes.
@@ -42,6 +44,17 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
             final int nameLength = payload.getShort();
             final String rest = US_ASCII.decode(payload).toString();
             final String[] lines = rest.substring(nameLength).split("\r\n", -1);
+            if (rest.startsWith(DeliveryIsAtLeastOnce.DEAD_LETTERS + "*")) {
+                // Its value stands for all further fields, so that it differs from the original's.
+                return new Message(
+                        DeliveryIsAtLeastOnce.DEAD_LETTERS,
+                        id,
+                        lines[2],
+                        IntStream.rangeClosed(2, 10)
+                                .mapToObj(word -> lines[2 * word])
+                                .collect(Collectors.joining(" ")),
+                        entry.index());
+            }
             return new Message(rest.substring(0, nameLength), id, lines[2], lines[4], entry.index());
         }
 
@@ -69,7 +82,7 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         all.add(message);
         if (message.trimming().contains("-")) {
             all.removeIf(each -> each.compareTo(message.trimming()) < 0);
-        } else {
+        } else if (!message.stream().equals(DeliveryIsAtLeastOnce.DEAD_LETTERS)) {
             all.subList(0, Math.max(0, all.size() - Integer.parseInt(message.trimming())))
                     .clear();
         }

@@ -1,0 +1,172 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Errors;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Outcome;
+import io.quorumlog.command.ReplyPlan;
+import io.quorumlog.command.RequestPart;
+import io.quorumlog.command.Result;
+import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.stream.Removal;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import java.util.Objects;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** XDELEX and XACKDEL. An instance is one request, which runs in parts if it is long. */
+public final class DeleteExCommand implements Handler, BlockingRead.Attempts {
+    private static final int RESULT_BYTES = 5;
+    private static final String INVALID_COUNT = "ERR Number of IDs must be a positive integer";
+
+    private final Command command;
+    private final CommandContext context;
+    private final Streams streams;
+    private final IdList ids = new IdList();
+    private final UnsafeBuffer key = new UnsafeBuffer(0, 0);
+    private @Nullable UnsafeBuffer group;
+    private Removal.@Nullable Mode mode;
+    private int count;
+    private int position;
+
+    /** Of the IDs before the position; null until the first part has run. */
+    private @Nullable ReplyPlan results;
+
+    public DeleteExCommand(final Command command, final CommandContext context) {
+        this.command = command;
+        this.context = context;
+        streams = context.streams();
+    }
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        key.wrap(arguments.request().argumentBytes(arguments.skip()));
+        group = command == Command.XACKDEL
+                ? new UnsafeBuffer(arguments.request().argumentBytes(arguments.skip()))
+                : null;
+        int first = 0;
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.IDS, 1)) {
+                final long number = arguments.integer(INVALID_COUNT);
+                arguments.require(number > 0, INVALID_COUNT);
+                arguments.require(
+                        number <= arguments.remaining(),
+                        "ERR The `numids` parameter must match the number of arguments");
+                count = (int) number;
+                first = arguments.position();
+                arguments.at(first + count);
+            } else {
+                mode = mode == null ? TrimOptions.acceptMode(arguments) : null;
+                arguments.require(mode != null, Errors.SYNTAX);
+            }
+        }
+        arguments.require(first > 0, "ERR IDS option is required");
+        final StreamId id = new StreamId();
+        for (arguments.at(first); ids.size() < count && arguments.acceptId(id); ) {
+            ids.add(id);
+        }
+    }
+
+    private boolean select() {
+        return streams.select(key, 0, key.capacity())
+                && (group == null || streams.groups().select(group));
+    }
+
+    @Override
+    public void warmUp(final Request request, final CommandContext unused) {
+        if (select()) {
+            streams.tree().lookAhead(ids, 0, Math.min(Lookups.MAX_MESSAGES, ids.size()), false);
+        }
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext unused, final Result result) {
+        // Redis reports an invalid ID only if the stream and the group exist.
+        if (ids.size() < count && select()) {
+            return result.error(Errors.INVALID_ID);
+        }
+        final CommandError limit = Lookups.memoryError(bytes(), context);
+        if (limit != null) {
+            return result.error(limit);
+        }
+        for (final RequestPart part : context.request().resumed()) {
+            results = (results == null ? new ReplyPlan(context) : results).addAll(part.reply());
+            position = part.position();
+        }
+        return result.blocking(this);
+    }
+
+    @Override
+    public Command command() {
+        return command;
+    }
+
+    @Override
+    public int bytes() {
+        return 8 * ReplyPlan.PART_BYTES + count * (RESULT_BYTES + IdList.BYTES_PER_ID);
+    }
+
+    @Override
+    public @Nullable ReplyPlan partial() {
+        return results;
+    }
+
+    @Override
+    public Result poll(final Result result) {
+        final boolean exists = ids.size() == count && select();
+        final Removal removal = new Removal(streams, Objects.requireNonNullElse(mode, Removal.Mode.KEEPREF));
+        final ReplyPlan part = new ReplyPlan(context);
+        final int end = plan(exists ? removal : null, part);
+        final boolean hasParts = end < count || results != null;
+        // A part without a change is recorded too, because a later one can be resumed only with all earlier results.
+        final boolean isLogged = !removal.isEmpty()
+                || (end < count && !context.proposer().staged().isOpen());
+        context.expectReply(ReplyPlan.PART_BYTES + part.bytes());
+        if (isLogged && !(removal.isEmpty() ? streams.writer().reserve(1) : removal.apply())) {
+            return result.changed(false);
+        }
+        position = end;
+        result.changes(isLogged ? 1 : 0).repeatable(hasParts);
+        if (hasParts && isLogged) {
+            part.pieces();
+            part.compact();
+            context.onPart(new RequestPart(position, 0, MessageRange.LOWEST, part));
+        }
+        results = (results == null ? new ReplyPlan(context) : results).addAll(part);
+        if (position < count) {
+            return result.outcome(Outcome.YIELD);
+        }
+        final ReplyPlan reply = new ReplyPlan(context);
+        reply.replies.arrayHeader(count);
+        return result.plan(reply.addAll(results));
+    }
+
+    /** Returns the position after the part. */
+    private int plan(final @Nullable Removal removal, final ReplyPlan part) {
+        final int end = Math.min(count, position + Lookups.MAX_MESSAGES);
+        int next = position;
+        try {
+            for (; next < end && (next == position || removal == null || !removal.isFull()); next++) {
+                final int outcome = removal == null ? Removal.ABSENT : removal.delete(ids.get(next), group);
+                if (outcome == Removal.UNFINISHED) {
+                    break;
+                }
+                part.replies.integer(outcome);
+            }
+        } catch (ReadPending e) {
+            streams.tree().lookAhead(ids, next, Math.min(end, next + DiskReads.LOOK_AHEAD), false);
+            throw e;
+        }
+        return next;
+    }
+}

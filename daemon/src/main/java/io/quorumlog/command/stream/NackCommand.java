@@ -1,0 +1,158 @@
+package io.quorumlog.command.stream;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.command.ArgumentCursor;
+import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.CommandError;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
+import io.quorumlog.command.Result;
+import io.quorumlog.stream.DeadLetter;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.Policy;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import org.jspecify.annotations.Nullable;
+
+/** XNACK. A request with many IDs runs in parts, and each dead letter is a part of its own. */
+public final class NackCommand implements Handler {
+    private static final int IDS_PER_PART = 100;
+    private static final int MODE = 3;
+    private static final String INVALID_COUNT = "ERR numids must be a positive integer";
+
+    /** The messages of this part that are pending, or are forced to be. */
+    private final IdList ids = new IdList();
+
+    private boolean isSilent;
+    private boolean isFatal;
+    private boolean isForced;
+    private long deliveries = -1;
+    private int first;
+    private int end;
+    private int next;
+    private long deadLetterIndex;
+    private @Nullable String error;
+
+    @Override
+    public void parse(final ArgumentCursor arguments) {
+        isSilent = arguments.at(MODE).accept(Keyword.SILENT);
+        isFatal = !isSilent && arguments.accept(Keyword.FATAL);
+        arguments.require(
+                isSilent || isFatal || arguments.accept(Keyword.FAIL), "ERR mode must be SILENT, FAIL, or FATAL");
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.IDS, 1)) {
+                final long count = arguments.integer(INVALID_COUNT);
+                arguments.require(count > 0 && count <= Integer.MAX_VALUE, INVALID_COUNT);
+                arguments.require(count <= arguments.remaining(), "ERR number of IDs doesn't match numids");
+                first = arguments.position();
+                end = first + (int) count;
+                arguments.at(end);
+            } else if (arguments.accept(Keyword.RETRYCOUNT, 1)) {
+                deliveries = arguments.atLeast(0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+            } else if (arguments.accept(Keyword.FORCE)) {
+                isForced = true;
+            } else {
+                arguments.fail(
+                        "ERR Unrecognized XNACK option '" + arguments.request().echo(arguments.position()) + "'");
+            }
+        }
+        arguments.require(first > 0, "ERR syntax error, expected IDS keyword");
+        error = arguments.deferError();
+    }
+
+    @Override
+    public boolean prefetch(final Request request, final CommandContext context) {
+        final Streams streams = context.streams();
+        final int position = context.request().position();
+        next = end;
+        if (!Lookups.selectWithGroup(request, 1, streams)) {
+            error = position > 0 ? null : Lookups.noStreamOrGroup(request);
+            return true;
+        }
+        final ArgumentCursor rest = context.node().arguments(request, first);
+        while (error == null && position == 0 && rest.position() < end) {
+            rest.id();
+            error = rest.error();
+        }
+        error = error == null ? Lookups.levelError("XNACK", context) : error;
+        if (error == null) {
+            choose(rest.at(Math.max(first, position)), context);
+        }
+        return true;
+    }
+
+    private void choose(final ArgumentCursor rest, final CommandContext context) {
+        final Streams streams = context.streams();
+        final boolean isDeadLetter =
+                isFatal && deliveries < 0 && streams.groups().row().policy().maxDeliveries() > 0;
+        next = Math.min(end, rest.position() + (isDeadLetter ? 1 : IDS_PER_PART));
+        while (rest.position() < next) {
+            final StreamId id = rest.id();
+            if (streams.groups().writer().isPending(id)
+                    || (isForced && streams.tree().contains(id))) {
+                ids.add(id);
+            }
+        }
+        final long index =
+                isDeadLetter && ids.size() > 0 && streams.groups().writer().isPending(ids.get(0))
+                        ? DeadLetter.indexOf(ids.get(0), streams)
+                        : 0;
+        // Otherwise it is released, and the leader moves it when it can.
+        if (index > 0
+                && index <= context.log().lastIndex()
+                && context.consensus().diskError(DiskUse.MESSAGES, 0) == null) {
+            streams.reader().message(index, false);
+            deadLetterIndex = index;
+        }
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext context, final Result result) {
+        final Streams streams = context.streams();
+        final CommandError refusal = error != null
+                ? CommandError.of(error)
+                : ids.size() == 0 ? null : Lookups.pendingError(streams, isForced ? ids.size() : 0);
+        if (refusal != null) {
+            return result.error(refusal);
+        }
+        boolean isDone = ids.size() == 0;
+        if (deadLetterIndex > 0) {
+            isDone = new DeadLetter(streams)
+                            .move(
+                                    ids.get(0),
+                                    deadLetterIndex,
+                                    streams.groups().writer().deliveries())
+                    == null;
+        }
+        if (!isDone && !release(streams.groups())) {
+            return result.changed(false);
+        }
+        if (!isDone) {
+            context.node().blockedReaders().onChange(request.argumentBytes(1));
+        }
+        return context.request()
+                .endPart(
+                        ids.size(),
+                        context.node().arguments(request, next < end ? next : request.argumentCount()),
+                        result);
+    }
+
+    private boolean release(final Groups groups) {
+        final GroupWriter writer = groups.writer();
+        if (!writer.reserve(GroupWriter.changeBytes(ids.size()))) {
+            return false;
+        }
+        for (int i = 0; i < ids.size(); i++) {
+            final long before = writer.isPending(ids.get(i)) ? writer.deliveries() : 0;
+            writer.release(
+                    ids.get(i),
+                    groups.nowMs(),
+                    deliveries >= 0 ? deliveries : isFatal ? Policy.FATAL : Math.max(0, before - (isSilent ? 1 : 0)));
+        }
+        writer.store();
+        return true;
+    }
+}

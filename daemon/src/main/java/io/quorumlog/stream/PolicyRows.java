@@ -1,0 +1,62 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.stream.index.StreamRow;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.Row;
+import io.quorumlog.table.RowMap;
+import java.nio.ByteOrder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Lists the streams that the {@link PolicySweeper} must visit: {@code 'p' | stream number (8) → MAXAGE (8) | name}. The sweeper
+ * deletes the rows that are no longer needed.
+ */
+public final class PolicyRows {
+    public static final byte TYPE = 'p';
+    public static final int KEY_LENGTH = 1 + Long.BYTES;
+    static final int EFFECT_BYTES =
+            TableEntry.EFFECT_HEADER_LENGTH + KEY_LENGTH + Long.BYTES + MessageEntry.MAX_NAME_LENGTH;
+
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final StreamRow stream;
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[EFFECT_BYTES]);
+    private final Row row = new Row();
+
+    PolicyRows(final RowMap rows, final Proposer proposer, final StreamRow stream) {
+        this.rows = rows;
+        this.proposer = proposer;
+        this.stream = stream;
+    }
+
+    /** Of the selected stream; 0 if there is no limit. */
+    public long maxAgeMs() {
+        encode(stream, 0, buffer);
+        return rows.find(buffer, 0, KEY_LENGTH, row) ? maxAgeMs(row) : 0;
+    }
+
+    public static long maxAgeMs(final Row found) {
+        return found.buffer().getLong(found.valueOffset(), ByteOrder.LITTLE_ENDIAN);
+    }
+
+    void put(final long maxAgeMs) {
+        proposer.put(buffer, KEY_LENGTH, encode(stream, maxAgeMs, buffer));
+    }
+
+    /** Returns the value's length. */
+    public static int encode(final StreamRow of, final long maxAgeMs, final UnsafeBuffer target) {
+        target.putByte(0, TYPE);
+        target.putLong(1, of.number, ByteOrder.LITTLE_ENDIAN);
+        target.putLong(KEY_LENGTH, maxAgeMs, ByteOrder.LITTLE_ENDIAN);
+        target.putBytes(KEY_LENGTH + Long.BYTES, of.buffer, StreamRow.NAME_OFFSET, of.nameLength());
+        return Long.BYTES + of.nameLength();
+    }
+
+    /** Selects a row's stream, and returns whether that still exists. */
+    static boolean select(final Row found, final Streams streams) {
+        return streams.find(found.buffer(), found.valueOffset() + Long.BYTES, found.valueLength() - Long.BYTES)
+                && streams.row().number == found.buffer().getLong(found.keyOffset() + 1, ByteOrder.LITTLE_ENDIAN);
+    }
+}

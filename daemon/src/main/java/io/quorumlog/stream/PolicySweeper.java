@@ -1,0 +1,226 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.raft.Raft;
+import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.group.DueIndex;
+import io.quorumlog.stream.group.DueOrder;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.BackgroundTask;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.table.RowMap;
+import io.quorumlog.table.TableScan;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a leader enforce MAXAGE and move dead letters. It visits only the streams in {@link PolicyRows}, a slice per iteration. */
+public final class PolicySweeper implements BackgroundTask {
+    /** Retention's safeguards against a wrong clock. */
+    public interface AgeLimit {
+        /** The time before which messages may be deleted now, given the time since the previous pass. */
+        long cutoffMs(long maxAgeMs, long oldestMs, long previousNs, long passNs);
+    }
+
+    private static final int STEPS_PER_ITERATION = 128;
+    private static final int MOVES_PER_STEP = 32;
+    private static final int BYTES_PER_ITERATION = 256 * 1024;
+    private static final int MAX_TOO_BIG = 65_536;
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Raft raft;
+    private final RowMap rows;
+    private final Proposer proposer;
+    private final Streams streams;
+    private final Groups groups;
+    private final AgeLimit ageLimit;
+    private final Supplier<@Nullable String> diskError;
+    private final Consumer<String> warnings;
+    private final TableScan scan;
+
+    /** The log indexes of messages that can't be moved, and must not hold up the others. */
+    private final LongHashSet tooBig = new LongHashSet();
+
+    private final Map<String, Long> warnedNs = new HashMap<>();
+
+    /** The group at which the stream that the scan has passed last continues. */
+    private @Nullable UnsafeBuffer group;
+
+    private long term;
+    private long previousNs;
+    private long passNs;
+    private long notBeforeNs = Long.MIN_VALUE;
+    private long sliceEnd;
+
+    public PolicySweeper(
+            final Raft raft,
+            final RowMap rows,
+            final Proposer proposer,
+            final Streams streams,
+            final AgeLimit ageLimit,
+            final Supplier<@Nullable String> diskError,
+            final Consumer<String> warnings) {
+        this.raft = raft;
+        this.rows = rows;
+        this.proposer = proposer;
+        this.streams = streams;
+        this.ageLimit = ageLimit;
+        this.diskError = diskError;
+        this.warnings = warnings;
+        groups = streams.groups();
+        scan = new TableScan(rows, PolicyRows.TYPE);
+    }
+
+    private boolean mayRun() {
+        return rows.count(PolicyRows.TYPE) > 0 && raft.acceptsControlEntries() && streams.isReady();
+    }
+
+    @Override
+    public long deadlineNs(final long nowNs) {
+        return !mayRun() ? Long.MAX_VALUE : scan.isRunning() ? nowNs : Math.max(nowNs, notBeforeNs);
+    }
+
+    @Override
+    public void onIteration(final long nowNs) {
+        if (deadlineNs(nowNs) > nowNs) {
+            return;
+        }
+        if (term != raft.term()) {
+            term = raft.term();
+            passNs = nowNs;
+            tooBig.clear();
+            scan.stop();
+        }
+        if (!scan.isRunning()) {
+            previousNs = passNs;
+            passNs = nowNs;
+            notBeforeNs = nowNs + PAUSE_NS;
+            group = null;
+            scan.start();
+        }
+        sliceEnd = raft.appendedBytes() + BYTES_PER_ITERATION;
+        int steps = 0;
+        do {
+            notBeforeNs += PAUSE_NS_PER_STEP;
+        } while (step()
+                && ++steps < STEPS_PER_ITERATION
+                && raft.appendedBytes() < sliceEnd
+                && streams.work().mayRead());
+        proposer.endBatch();
+    }
+
+    /** Returns false if the slice must end. */
+    private boolean step() {
+        if (group != null && scan.findPassed() && PolicyRows.select(scan.row(), streams)) {
+            if (groups.select(group)
+                    && groups.row().policy().maxDeliveries() > 0
+                    && groups.row().pending() > 0
+                    && !moveDeadLetters()) {
+                return false;
+            }
+            enter(groups.next());
+            return true;
+        }
+        group = null;
+        if (!scan.findNext()) {
+            return false;
+        }
+        final boolean exists = PolicyRows.select(scan.row(), streams);
+        final long maxAgeMs = exists ? PolicyRows.maxAgeMs(scan.row()) : 0;
+        final long expired = maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0;
+        scan.pass();
+        if (expired > 0 && (raft.acceptsProposals() || 2 * expired >= streams.row().length)) {
+            streams.operations().trim(expired);
+        }
+        enter(exists && groups.first());
+        if (group == null && maxAgeMs == 0 && proposer.reserve(0, 0, PolicyRows.EFFECT_BYTES)) {
+            proposer.delete(scan.key(), scan.keyLength());
+        }
+        return true;
+    }
+
+    private void enter(final boolean exists) {
+        boolean has = exists;
+        while (has && groups.row().policy().maxDeliveries() == 0) {
+            has = groups.next();
+        }
+        group = has ? new UnsafeBuffer(groups.row().name()) : null;
+    }
+
+    private long countExpired(final long maxAgeMs) {
+        if (ageLimit.cutoffMs(maxAgeMs, 0, previousNs, passNs) <= 0) {
+            return 0; // Spares the read between two rounds.
+        }
+        final StreamTree tree = streams.tree();
+        tree.find(tree.first());
+        final long oldestMs = tree.id().ms();
+        final long cutoffMs = oldestMs < 0 || oldestMs > streams.nowMs()
+                ? 0
+                : ageLimit.cutoffMs(maxAgeMs, oldestMs, previousNs, passNs);
+        return cutoffMs > Math.max(0, oldestMs) ? tree.rankFrom(new StreamId().set(cutoffMs, 0)) - tree.first() : 0;
+    }
+
+    /** Returns whether the group is done for this pass. */
+    private boolean moveDeadLetters() {
+        final List<DueIndex.Due> found = groups.due(DueOrder.DEAD_LETTER)
+                .find(
+                        groups.nowMs(),
+                        MOVES_PER_STEP,
+                        id -> tooBig.isEmpty() || !tooBig.contains(DeadLetter.indexOf(id, streams)));
+        if (found == null) {
+            return false;
+        }
+        for (final DueIndex.Due due : found) {
+            if (!move(due)) {
+                return true;
+            }
+            if (raft.appendedBytes() >= sliceEnd) {
+                break;
+            }
+        }
+        // The next pass follows at once, after the other streams have had their turn.
+        notBeforeNs = found.size() > 1 ? Long.MIN_VALUE : notBeforeNs;
+        return true;
+    }
+
+    /** Returns false if no other message can be moved either. */
+    private boolean move(final DueIndex.Due due) {
+        final String noRoom = diskError.get();
+        if (noRoom != null) {
+            warn(due.id(), "the disks are full");
+            return false;
+        }
+        final long index = DeadLetter.indexOf(due.id(), streams);
+        if (index == 0) {
+            final IdList deleted = new IdList();
+            deleted.add(due.id());
+            return streams.operations().acknowledge(deleted.cursor()) > 0;
+        }
+        final DeadLetter.Obstacle obstacle = new DeadLetter(streams).move(due.id(), index, due.deliveries());
+        if (obstacle != null && obstacle != DeadLetter.Obstacle.NOT_ACCEPTED) {
+            warn(due.id(), obstacle.text);
+        }
+        return obstacle == null
+                || (obstacle == DeadLetter.Obstacle.TOO_BIG && tooBig.size() < MAX_TOO_BIG && tooBig.add(index));
+    }
+
+    private void warn(final StreamId id, final String reason) {
+        if (passNs - warnedNs.getOrDefault(reason, passNs - WARNING_PAUSE_NS) >= WARNING_PAUSE_NS) {
+            warnedNs.put(reason, passNs);
+            final byte[] name = groups.row().name();
+            warnings.accept("message " + id + " of stream '"
+                    + GroupLags.text(streams.row().name(), streams.row().nameLength()) + "' stays pending in group '"
+                    + GroupLags.text(name, name.length) + "', and is not dead-lettered: " + reason);
+        }
+    }
+}

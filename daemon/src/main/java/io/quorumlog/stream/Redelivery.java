@@ -1,0 +1,170 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.stream.group.DueIndex;
+import io.quorumlog.stream.group.DueOrder;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.Policy;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** One delivery to the selected consumer under a policy or CLAIM: pending messages that are due, and then new ones. */
+public final class Redelivery {
+    public static final long NO_CLAIM = -1;
+
+    /** The delivered messages. */
+    public final IdList ids = new IdList();
+
+    /** For each of them, the idle time and the earlier deliveries, as the two halves of an ID. */
+    public final IdList history = new IdList();
+
+    /** No further pending message is due before this. */
+    public long nextDueMs = Policy.NEVER;
+
+    /** Whether it is a message's last allowed delivery, which must be alone in its reply. */
+    public boolean isLast;
+
+    private final Streams streams;
+    private final Groups groups;
+    private final Policy policy;
+    private final long claimMs;
+    private final List<DueIndex.Due> again = new ArrayList<>();
+    private final List<DueIndex.Due> deleted = new ArrayList<>();
+
+    /** CLAIM has found these to have timed out after their last delivery. */
+    private final List<DueIndex.Due> exhausted = new ArrayList<>();
+
+    private int fresh;
+
+    public Redelivery(final Streams streams, final long claimMs) {
+        this.streams = streams;
+        this.claimMs = claimMs;
+        groups = streams.groups();
+        policy = groups.row().policy();
+    }
+
+    /** Reads all that it needs, and changes nothing. Returns false if that must be repeated in a later iteration. */
+    public boolean plan(final int most, final boolean takesNew, final boolean mayBeLast) {
+        final StreamTree tree = streams.tree();
+        final List<DueIndex.Due> found = new ArrayList<>();
+        if (!streams.hasRoom(false)) {
+            nextDueMs = groups.nowMs() + 1000;
+        } else if ((claimMs != NO_CLAIM
+                        && !find(DueOrder.IDLE, Math.min(claimMs, groups.nowMs() + 1), most, tree::contains, found))
+                || (policy.redeliverMs() > 0 && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
+            return false;
+        }
+        final Set<StreamId> seen = new TreeSet<>(StreamId::compare);
+        for (final DueIndex.Due due : found) {
+            if (!isLast && again.size() < most && seen.add(due.id())) {
+                choose(due, tree, mayBeLast);
+            }
+        }
+        if (claimMs == NO_CLAIM) {
+            again.sort(Comparator.comparing(DueIndex.Due::id, StreamId::compare));
+        }
+        fresh = isLast || !takesNew
+                ? 0
+                : (int) Math.min(most - again.size(), groups.row().lag(tree));
+        if (fresh > 0 && policy.isExhausted(1)) {
+            isLast = mayBeLast;
+            fresh = isLast ? 1 : 0;
+        }
+        if (fresh > 0) {
+            tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
+        }
+        return true;
+    }
+
+    private boolean find(
+            final DueOrder order,
+            final long waitMs,
+            final int most,
+            final Predicate<StreamId> isWanted,
+            final List<DueIndex.Due> found) {
+        final DueIndex index = groups.due(order);
+        final List<DueIndex.Due> due = index.find(groups.nowMs() - waitMs, most, isWanted);
+        nextDueMs = Math.min(nextDueMs - waitMs, index.boundMs()) + waitMs;
+        found.addAll(due == null ? List.of() : due);
+        return due != null;
+    }
+
+    private void choose(final DueIndex.Due due, final StreamTree tree, final boolean mayBeLast) {
+        if (!tree.contains(due.id())) {
+            deleted.add(due);
+        } else if (policy.isExhausted(due.deliveries())) {
+            exhausted.add(due);
+        } else if (!policy.isExhausted(Policy.increment(due.deliveries()))) {
+            again.add(due);
+        } else if (mayBeLast && again.isEmpty()) {
+            again.add(due);
+            isLast = true;
+        }
+    }
+
+    /** The most messages that it delivers. */
+    public int size() {
+        return again.size() + fresh;
+    }
+
+    /** Whether it only takes messages out of the way, after which others may be due. */
+    public boolean onlyCleansUp() {
+        return size() == 0 && deleted.size() + exhausted.size() > 0;
+    }
+
+    /** Does as much as fits a batch. Returns false if Raft accepts nothing now. */
+    public boolean apply(final boolean isTracked) {
+        final GroupWriter writer = groups.writer();
+        if (!writer.reserve(GroupWriter.changeBytes((long) size() + deleted.size() + exhausted.size()))) {
+            return false;
+        }
+        writer.activateConsumer(groups.nowMs());
+        for (int i = 0; i < again.size() && writer.mayAssign(); i++) {
+            final DueIndex.Due due = again.get(i);
+            if (isTracked || claimMs != NO_CLAIM) {
+                writer.assign(due.id(), groups.nowMs(), Policy.increment(due.deliveries()));
+            } else {
+                writer.acknowledge(due.id());
+            }
+            ids.add(due.id());
+            history.add(new StreamId().set(groups.idleMs(Math.max(0, due.deliveredMs())), due.deliveries()));
+        }
+        groups.row().deliveries += ids.size();
+        deliverNew(isTracked);
+        for (int i = 0; i < deleted.size() && writer.mayAssign(); i++) {
+            writer.acknowledge(deleted.get(i).id());
+        }
+        for (int i = 0; i < exhausted.size() && writer.mayAssign(); i++) {
+            if (!ids.contains(exhausted.get(i).id())) {
+                writer.release(
+                        exhausted.get(i).id(), groups.nowMs(), exhausted.get(i).deliveries());
+            }
+        }
+        writer.store();
+        return true;
+    }
+
+    private void deliverNew(final boolean isTracked) {
+        if (fresh == 0) {
+            return;
+        }
+        final boolean wasDeferring = streams.reader().reads().defer(false);
+        streams.reader().beginChange();
+        final StreamTree tree = streams.tree();
+        final long first = tree.rankAfter(groups.row().lastId());
+        final int count = groups.writer().deliver(tree, streams.reader(), fresh, isTracked, groups.nowMs());
+        for (int i = 0; i < count; i++) {
+            tree.iterate(first + i);
+            ids.add(tree.id());
+            history.add(new StreamId());
+        }
+        streams.reader().reads().defer(wasDeferring);
+    }
+}

@@ -1,0 +1,243 @@
+package io.quorumlog.stream;
+
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.stream.group.GroupWriter;
+import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
+import io.quorumlog.stream.index.IdList;
+import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.stream.index.StreamTree;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One atomic step that removes messages of the selected stream, and IDs from its groups' pending lists. Planning reads the log and
+ * changes nothing. The table must not change until it is applied.
+ */
+public final class Removal {
+    /** What happens to the groups' references to a message. */
+    public enum Mode {
+        KEEPREF,
+        DELREF,
+        ACKED
+    }
+
+    // The results of XDELEX and XACKDEL.
+    public static final int ABSENT = -1;
+    public static final int UNFINISHED = 0;
+    private static final int DELETED = 1;
+    private static final int NEEDED = 2;
+
+    private static final int MAX_INNER = 16;
+    private static final int MAX_PENDING_BYTES = 64 * 1024;
+
+    private final Streams streams;
+    private final Groups groups;
+    private final StreamTree tree;
+    private final Mode mode;
+    private final long lastStep;
+    private final Map<UnsafeBuffer, IdList> acknowledged = new LinkedHashMap<>();
+    private final IdList inner = new IdList();
+    private final StreamId maxDeleted = new StreamId();
+
+    /** How many of the oldest messages it removes. */
+    private long oldest;
+
+    private int pendingBytes;
+
+    public Removal(final Streams streams, final Mode mode) {
+        this.streams = streams;
+        this.mode = mode;
+        groups = streams.groups();
+        tree = streams.tree();
+        lastStep = streams.work().endOfSlice();
+    }
+
+    public boolean isFull() {
+        return inner.size() >= MAX_INNER
+                || pendingBytes >= MAX_PENDING_BYTES
+                || streams.work().steps() >= lastStep;
+    }
+
+    public long messages() {
+        return oldest + inner.size();
+    }
+
+    public boolean isEmpty() {
+        return oldest == 0 && isPlainTrim();
+    }
+
+    public boolean isPlainTrim() {
+        return inner.size() == 0 && pendingBytes == 0;
+    }
+
+    /** Plans one ID of XDELEX or, with a group, of XACKDEL.  */
+    public int delete(final StreamId id, final @Nullable UnsafeBuffer group) {
+        if (group != null && !(groups.select(group) && isPending(id))) {
+            return ABSENT;
+        }
+        final long rank = tree.contains(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
+        if (mode == Mode.DELREF && !dropReferences(id, group)) {
+            return UNFINISHED;
+        }
+        if (group != null) {
+            acknowledge(group, id);
+        }
+        if (mode == Mode.ACKED && isNeeded(id)) {
+            return NEEDED;
+        }
+        if (rank < tree.first() + oldest) {
+            return group == null ? ABSENT : DELETED;
+        }
+        remove(rank, id);
+        maxDeleted.set(id.compare(maxDeleted) > 0 ? id : maxDeleted);
+        return DELETED;
+    }
+
+    /**
+     * Plans to trim at most a number of messages below a rank. Returns whether that completes the trim.
+     *
+     * @param skipped earlier steps have examined the messages up to this ID; it is moved on
+     */
+    public boolean trim(final long most, final long endRank, final StreamId skipped) {
+        if (most <= 0 || endRank == tree.first()) {
+            return true;
+        }
+        tree.find(tree.first());
+        final StreamId firstId = tree.id().copy();
+        final StreamId delivered = streams.row().lastId().copy();
+        StreamId firstPending = null;
+        for (boolean has = groups.first(); has; has = groups.next()) {
+            delivered.set(
+                    mode == Mode.ACKED && groups.row().lastId().compare(delivered) < 0
+                            ? groups.row().lastId()
+                            : delivered);
+            if (groups.pending().seek(firstId, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
+                    && (firstPending == null || groups.pending().id().compare(firstPending) < 0)) {
+                firstPending = groups.pending().id().copy();
+            }
+        }
+        final long end = Math.min(endRank, tree.rankAfter(delivered));
+        oldest = Math.min(most, Math.min(end, firstPending == null ? end : tree.rankFrom(firstPending)) - tree.first());
+        final long from = Math.max(tree.first() + oldest, tree.rankAfter(skipped));
+        return trimEach(most, from, end, skipped);
+    }
+
+    private boolean trimEach(final long most, final long from, final long end, final StreamId skipped) {
+        for (long rank = from; rank < end && messages() < most; rank++) {
+            if (rank > from && (isFull() || rank - from >= 1024)) {
+                return false;
+            }
+            tree.iterate(rank);
+            if (!trimOne(rank, tree.id())) {
+                return false;
+            }
+            skipped.set(tree.id());
+        }
+        return true;
+    }
+
+    /** Also for the message that the same step adds. Returns false if its references need a further step. */
+    public boolean trimOne(final long rank, final StreamId id) {
+        if (mode == Mode.DELREF && !dropReferences(id, null)) {
+            return false;
+        }
+        if (mode != Mode.ACKED || !isNeeded(id)) {
+            remove(rank, id);
+        }
+        return true;
+    }
+
+    private void remove(final long rank, final StreamId id) {
+        if (rank == tree.first() + oldest) {
+            oldest++;
+        } else {
+            inner.add(id);
+        }
+    }
+
+    private UnsafeBuffer groupName() {
+        return new UnsafeBuffer(groups.row().name());
+    }
+
+    private boolean isPending(final StreamId id) {
+        if (groups.row().pending() == 0 || !groups.writer().isPending(id)) {
+            return false;
+        }
+        final IdList planned = acknowledged.get(groupName());
+        return planned == null || !planned.contains(id);
+    }
+
+    private boolean isNeeded(final StreamId id) {
+        for (boolean has = groups.first(); has; has = groups.next()) {
+            if (id.compare(groups.row().lastId()) > 0 || isPending(id)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean dropReferences(final StreamId id, final @Nullable UnsafeBuffer except) {
+        for (boolean has = groups.first(); has; has = groups.next()) {
+            if (isPending(id) && !groupName().equals(except)) {
+                if (pendingBytes >= MAX_PENDING_BYTES * 5 / 4) {
+                    return false;
+                }
+                acknowledge(groupName(), id);
+            }
+        }
+        return true;
+    }
+
+    private void acknowledge(final UnsafeBuffer group, final StreamId id) {
+        final IdList ids = acknowledged.computeIfAbsent(group, unused -> new IdList());
+        pendingBytes += GroupWriter.acknowledgeBytes(1) - (ids.size() == 0 ? 0 : GroupWriter.acknowledgeBytes(0));
+        ids.add(id);
+    }
+
+    /** An upper bound on its nodes and effects, even after an added message. */
+    int bytes() {
+        return pendingBytes
+                + inner.size()
+                        * (streams.row().height + 2)
+                        * (LogRecord.HEADER_LENGTH + streams.index().maxListBytes());
+    }
+
+    /** Returns false if Raft accepts nothing now. */
+    public boolean apply() {
+        final StreamWriter writer = streams.writer();
+        if (!(isPlainTrim()
+                ? writer.reserveDeletion(writer.changeBytes())
+                : writer.reserve(bytes() + writer.changeBytes()))) {
+            return false;
+        }
+        applyReserved();
+        if (messages() > 0) {
+            writer.store();
+        }
+        return true;
+    }
+
+    void applyReserved() {
+        groups.writer().useReserved(pendingBytes);
+        acknowledged.forEach((group, ids) -> {
+            groups.select(group);
+            for (int i = 0; i < ids.size(); i++) {
+                groups.writer().acknowledge(ids.get(i));
+            }
+            groups.writer().store();
+        });
+        // Planning has just read the nodes.
+        final boolean wasDeferring = streams.reader().reads().defer(false);
+        streams.writer().trim(oldest);
+        for (int i = 0; i < inner.size(); i++) {
+            streams.writer().trimAt(streams.tree().rankFrom(inner.get(i)));
+        }
+        streams.reader().reads().defer(wasDeferring);
+        if (maxDeleted.compare(streams.row().maxDeletedId) > 0) {
+            streams.row().maxDeletedId.set(maxDeleted);
+        }
+    }
+}
