@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.processes.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,8 @@ class BackupIT {
             client.call("XGROUP", "CREATE", "s", "g", 0);
             client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
             client.call("EXPIRE", "s", 1000);
+            client.call("XCFGSET", "s", "MAXAGE", 900_000);
+            client.call("XGROUP", "POLICY", "s", "g", "MAXDELIVER", 5, "DEADLETTER", "dead");
             final Object writer = ((List<?>) client.call("WRITER", "w")).get(0);
             client.call("APPENDONCE", writer, 1, "plain");
             backup().expect(0, "000001-");
@@ -91,6 +94,8 @@ class BackupIT {
             restore("--before", "2001-01-01T00:00:00Z").expect(1, "does not have that point");
             restore("--before", "0ms").expect(1, "does not have that point");
             final String point = restore("--list").output().replaceFirst("(?s).*--before (\\d+)  all streams.*", "$1");
+            restore("--before", point).expect(0, "stream 's': MAXAGE deletes any message before");
+            FileTree.delete(restored.dataDir(1));
             restore("--before", point, "--no-expiry").expect(0, "1, with 501 messages");
             restore().expect(1, "needs an empty directory");
             ToolRun.offline(restored, 1, "--verify").expect(0, "501 live messages, all found");
@@ -99,6 +104,8 @@ class BackupIT {
                 assertEquals(first, again.call("XADD", "s", "IDMP", "p", "i", "*", "f", "v"));
                 assertEquals(List.of(501L, -1L), List.of(again.call("XLEN", "s"), again.call("TTL", "s")));
                 assertEquals(List.of(1L, first, first, List.of(List.of("c", "1"))), again.call("XPENDING", "s", "g"));
+                assertEquals(0L, ((List<?>) again.call("XINFO", "CONFIG", "s")).get(1));
+                assertEquals("dead", ((List<?>) again.call("XGROUP", "POLICY", "s", "g")).get(7));
                 assertEquals(plain, again.call("READ", 0));
                 assertInstanceOf(RespClient.Failure.class, again.call("APPENDONCE", writer, 2, "stale"));
                 assertEquals(1L, ((List<?>) again.call("WRITER", "w")).get(1));

@@ -142,6 +142,11 @@ class MigrationIT {
             target.call("XADD", "s", 9, "f", "own");
             copy("export", url, "--finish").expect(1, "another client has added");
             assertEquals(3L, target.call("XLEN", "s"));
+            source.call("XGROUP", "CREATE", "s", "g", 0);
+            source.call("XGROUP", "POLICY", "s", "g", "REDELIVER", 9, "MAXDELIVER", 2, "DEADLETTER", "dead");
+            target.call("DEL", "s");
+            copy("export", url, "--finish").expect(0, "finished");
+            assertEquals(source.call("XGROUP", "POLICY", "s", "g"), target.call("XGROUP", "POLICY", "s", "g"));
         }
     }
 

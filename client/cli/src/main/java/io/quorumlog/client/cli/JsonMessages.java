@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamReplies;
@@ -67,7 +68,13 @@ final class JsonMessages {
                 return super.read(bytes, offset, length);
             }
         };
-        try (JsonParser json = new JsonFactory().createParser(sendingWhenIdle)) {
+        try (JsonParser json = JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNameLength(QuorumLogClient.MAX_PAYLOAD_BYTES)
+                        .maxStringLength(2 * QuorumLogClient.MAX_PAYLOAD_BYTES)
+                        .build())
+                .build()
+                .createParser(sendingWhenIdle)) {
             while (json.nextToken() != null) {
                 unsent.add(message(json));
                 if (unsent.size() == QuorumLogClient.MAX_BATCH_ENTRIES

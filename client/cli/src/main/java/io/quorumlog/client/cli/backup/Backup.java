@@ -71,7 +71,7 @@ public final class Backup {
             }
             source.begin(isStale);
             List<Path> chains = Chain.list(directory);
-            Chain start = start(chains, source.clusterId, isFull);
+            Chain start = start(chains, source.clusterId, source.commitIndex, isFull);
             Chain chain;
             try {
                 chain = copy(start, source);
@@ -89,7 +89,7 @@ public final class Backup {
         }
     }
 
-    private Chain start(List<Path> chains, String clusterId, boolean isFull) throws IOException {
+    private Chain start(List<Path> chains, String clusterId, long commitIndex, boolean isFull) throws IOException {
         Chain newest = null;
         try {
             newest = chains.isEmpty() ? null : Chain.read(chains.get(chains.size() - 1));
@@ -109,6 +109,9 @@ public final class Backup {
         if (newest != null && !newest.clusterId().equals(clusterId)) {
             throw new IOException(directory + " holds backups of cluster " + newest.clusterId() + ", but this is "
                     + clusterId + "; use another directory");
+        }
+        if (newest != null && newest.completeIndex() > commitIndex) {
+            throw new IOException(directory + " has newer entries than this node; use another directory");
         }
         return newChain(clusterId);
     }
@@ -134,7 +137,7 @@ public final class Backup {
             Batches batches = new Batches(chain.lastIndex());
             if (chain.lastIndex() > 0) {
                 if (chain.lastIndex() <= source.commitIndex) {
-                    batches = next(batches, chain.lastIndex(), source);
+                    batches = nextOrKeep(batches, chain.lastIndex(), source, writer);
                 }
                 if (chain.lastIndex() > source.commitIndex
                         || batches.lastChecksum()
@@ -146,7 +149,7 @@ public final class Backup {
                 }
             }
             while (writer.lastIndex < source.commitIndex) {
-                batches = next(batches, writer.lastIndex == 0 ? 0 : writer.lastIndex + 1, source);
+                batches = nextOrKeep(batches, writer.lastIndex == 0 ? 0 : writer.lastIndex + 1, source, writer);
                 writer.add(batches);
                 if (copiedBytes == 0 || copiedBytes >> 20 != (copiedBytes + batches.length()) >> 20) {
                     progress.show("copying: entry " + writer.lastIndex + " of " + source.commitIndex + ", "
@@ -156,6 +159,28 @@ public final class Backup {
             }
             writer.finish(source.timeMs);
             return writer.chain;
+        }
+    }
+
+    private Batches nextOrKeep(
+            final Batches current, final long index, final RecordSource source, final ChainWriter writer)
+            throws IOException {
+        try {
+            return next(current, index, source);
+        } catch (RecordSource.Trimmed e) {
+            keep(writer);
+            throw e;
+        }
+    }
+
+    /** The entries before a gap may be the only copy of deleted streams. */
+    private void keep(final ChainWriter writer) throws IOException {
+        writer.finish(0);
+        if (writer.chain.directory().equals(unfinished) && writer.lastIndex > 0) {
+            final Path kept =
+                    Files.move(unfinished, directory.resolve("interrupted-" + System.currentTimeMillis()), ATOMIC_MOVE);
+            report.accept(
+                    kept + " keeps the entries up to " + writer.lastIndex + "; a restore uses it only if you name it");
         }
     }
 

@@ -60,6 +60,7 @@ final class RecordSource implements AutoCloseable {
             node.greet(System.nanoTime() + timeoutNs);
             List<Reply> time = ask(node, "TIME");
             timeMs = isStale ? 0 : 1000 * Long.parseLong(text(time.get(0))) + Long.parseLong(text(time.get(1))) / 1000;
+            timeMs = Math.min(timeMs, System.currentTimeMillis()); // Either clock may be ahead.
             uncommitted = isStale
                     ? StatusText.number(node.status(), "last_index") - StatusText.number(node.status(), "commit_index")
                     : 0;
@@ -111,6 +112,7 @@ final class RecordSource implements AutoCloseable {
         while (true) {
             List<String> failures = new ArrayList<>();
             Trimmed trimmed = null;
+            int gaps = 0;
             for (int i = 0; i < nodes.size(); i++) {
                 try {
                     connection = connection == null
@@ -121,10 +123,11 @@ final class RecordSource implements AutoCloseable {
                     throw e;
                 } catch (IOException e) {
                     trimmed = e instanceof Trimmed gap ? gap : trimmed;
+                    gaps += e instanceof Trimmed ? 1 : 0;
                     failures.add(leaveNode() + ": " + e.getMessage());
                 }
             }
-            if (trimmed != null) {
+            if (trimmed != null && (gaps == nodes.size() || System.nanoTime() - deadlineNs > -timeoutNs)) {
                 throw trimmed;
             }
             if (System.nanoTime() - deadlineNs > 0) {

@@ -48,9 +48,8 @@ final class CopyState implements AutoCloseable {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             boolean isTorn = end + line.length() >= size;
             if (end == 0 && !(isTorn ? header.startsWith(line) : header.equals(line))) {
-                throw new IOException(
-                        path
-                                + " is not the state of a copy with these servers, --match and --prefix; use another --state file");
+                throw new IOException(path
+                        + " is not the state of a copy with these servers and this --prefix; use another --state file");
             }
             if (isTorn) {
                 break;

@@ -42,6 +42,9 @@ public final class Migration {
     private String activity = "copying";
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
+    private boolean isSourceEmpty;
+    private long deletedStreams;
+    private long lostPolicies;
     private long visited;
 
     // What the comparison has counted.
@@ -64,12 +67,12 @@ public final class Migration {
         if (source.identity().equals(target.identity())) {
             throw new IOException("the source and the target are the same cluster");
         }
-        String purpose = String.join(
-                " ",
-                source.identity(),
-                target.identity(),
-                URLEncoder.encode(pattern, ISO_8859_1),
-                URLEncoder.encode(prefix, ISO_8859_1));
+        if (finishes && source.isRedisWith("role", "slave")) {
+            throw new IOException(
+                    source.name + " is a replica, which may be behind; copy from its primary, or promote it");
+        }
+        String purpose = String.join(" ", source.identity(), target.identity(), URLEncoder.encode(prefix, ISO_8859_1));
+
         Path path = stateFile != null
                 ? stateFile
                 : Path.of("quorumlog-copy-" + Integer.toHexString(purpose.hashCode()) + ".state");
@@ -78,10 +81,10 @@ public final class Migration {
                 CopyState state = new CopyState(path)) {
             state.load(purpose);
             retry(() -> {
-                scan();
+                scan(state);
                 checkNames(state, path);
             });
-            names.addAll(state.streams.keySet());
+
             List<String> all = List.copyOf(names);
             for (int i = 0; i < all.size(); i += STREAMS_PER_STEP) {
                 List<String> some = all.subList(i, Math.min(all.size(), i + STREAMS_PER_STEP));
@@ -95,7 +98,7 @@ public final class Migration {
                 summary.add(
                         "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
             }
-            retry(() -> summary.addAll(flushAndListOmissions()));
+            retry(() -> summary.addAll(flushAndListOmissions(finishes)));
             if (finishes) {
                 state.finish();
             }
@@ -103,7 +106,7 @@ public final class Migration {
         return summary;
     }
 
-    private void scan() throws IOException {
+    private void scan(CopyState state) throws IOException {
         names.clear();
         String cursor = "0";
         do {
@@ -111,6 +114,13 @@ public final class Migration {
             cursor = Server.text(page.get(0));
             StreamReplies.array(page.get(1), 0).forEach(name -> names.add(Server.text(name)));
         } while (!cursor.equals("0"));
+        isSourceEmpty = names.isEmpty();
+        // A copied stream that only fails to match is left alone.
+        for (String name : state.streams.keySet()) {
+            if (!names.contains(name) && copier(name).source().counters() == null) {
+                names.add(name);
+            }
+        }
     }
 
     private void checkNames(CopyState state, Path path) throws IOException {
@@ -181,14 +191,25 @@ public final class Migration {
         for (String name : names) {
             retry(() -> finishStream(name, state));
         }
-        retry(this::scan);
-        names.addAll(state.streams.keySet());
+        retry(() -> scan(state));
+
         for (String name : List.copyOf(names)) {
             progress.show("comparing: " + groups + " groups");
             retry(() -> prove(name));
         }
         summary.add("finished: both sides have the same " + names.size() + " streams, " + messages + " messages, "
                 + groups + " groups and " + pending + " pending messages");
+        if (deletedStreams > 0) {
+            summary.add("deleted: the copies of " + deletedStreams + " streams that the source no longer has");
+        }
+        // Policies come last, because they change the target.
+        for (String name : source.clusterId == null ? Set.<String>of() : names) {
+            retry(() -> lostPolicies +=
+                    PolicyCopy.copy(copier(name).source(), copier(name).target(), prefix));
+        }
+        if (lostPolicies > 0) {
+            summary.add("not copied: " + lostPolicies + " group policies and age limits, which Redis does not have");
+        }
         if (deleted > 0) {
             summary.add("not copied: " + deleted + " pending IDs of deleted messages");
         }
@@ -200,7 +221,12 @@ public final class Migration {
         RemoteStream.Counters wanted = stream.source().counters();
         if (wanted == null) {
             if (stream.target().counters() != null) {
+                if (isSourceEmpty) {
+                    throw new StreamException(source.name + " has no streams left; if that is intended, delete "
+                            + Server.shown(prefix + name) + " on the target yourself");
+                }
                 target.call("DEL", prefix + name);
+                deletedStreams++;
             }
             return;
         }
@@ -239,10 +265,10 @@ public final class Migration {
 
     static String changed(RemoteStream stream) {
         return "stream " + Server.shown(stream.key())
-                + " has changed during the copy; stop its producers and consumers, and run --finish again";
+                + " differs after the copy; stop its producers, consumers and policies, check the target's table-bytes, and run --finish again";
     }
 
-    private List<String> flushAndListOmissions() throws IOException {
+    private List<String> flushAndListOmissions(boolean finishes) throws IOException {
         List<String> lines = new ArrayList<>();
         long others = StreamReplies.number(source.call("DBSIZE")) - names.size();
         if (others > 0) {
@@ -253,8 +279,11 @@ public final class Migration {
         }
         lines.add("not copied: consumers' idle times, idempotent IDs and their settings"
                 + (source.clusterId == null ? "" : ", plain entries, writers"));
-        if (target.clusterId == null && target.attempt("WAITAOF", 1, 0, 0) instanceof Reply.Failure) {
-            lines.add("not flushed: " + target.name + " has no append-only file or no WAITAOF; run SAVE there");
+        if (source.isRedisWith("cluster_enabled", "1")) {
+            lines.add("not copied: the other shards of this Redis Cluster; run this for each primary");
+        }
+        if (finishes && target.clusterId == null && !target.save()) {
+            lines.add("not flushed: " + target.name + " does not allow BGSAVE, so its own settings decide");
         }
         return lines;
     }

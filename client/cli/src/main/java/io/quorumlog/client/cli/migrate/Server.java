@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One side of a copy. An {@link IOException} may pass if the step is repeated; a {@link StreamException} will not. */
@@ -58,6 +60,7 @@ public final class Server implements AutoCloseable {
     String clusterId;
 
     List<String> otherDatabases = List.of();
+    private Map<String, String> info = Map.of();
 
     public Server(String name, Supplier<ServerAddress> address, Access access, int database, Duration timeout) {
         this.name = name;
@@ -101,8 +104,7 @@ public final class Server implements AutoCloseable {
     /** Finds out what it is. */
     void identify() throws IOException {
         call("PING");
-        Map<String, String> info =
-                attempt("INFO") instanceof Reply.Bulk text ? StatusText.values(text.text()) : Map.of();
+        info = attempt("INFO") instanceof Reply.Bulk text ? StatusText.values(text.text()) : Map.of();
         String id = info.containsKey("commit_index") ? info.get("cluster_id") : null;
         if (clusterId != null && !clusterId.equals(id)) {
             throw new StreamException(name + " now belongs to another cluster");
@@ -112,6 +114,33 @@ public final class Server implements AutoCloseable {
                 .filter(key -> key.matches("db[0-9]+") && !key.equals("db" + database))
                 .sorted()
                 .toList();
+    }
+
+    boolean isRedisWith(String key, String value) {
+        return clusterId == null && value.equals(info.get(key));
+    }
+
+    /** Makes Redis write its data to disk. Returns false if it does not allow that, as hosted ones do. */
+    boolean save() throws IOException {
+        awaitSave();
+        boolean hasLog = isRedisWith("aof_enabled", "1");
+        if (info.isEmpty() || attempt(hasLog ? "BGREWRITEAOF" : "BGSAVE") instanceof Reply.Failure) {
+            return false;
+        }
+        awaitSave();
+        if (isRedisWith(hasLog ? "aof_last_bgrewrite_status" : "rdb_last_bgsave_status", "err")) {
+            throw new StreamException(name + " could not write its data to disk; see its log");
+        }
+        return true;
+    }
+
+    private void awaitSave() throws IOException {
+        for (identify();
+                Stream.of("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled")
+                        .anyMatch(key -> isRedisWith(key, "1"));
+                identify()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
     }
 
     String identity() {
