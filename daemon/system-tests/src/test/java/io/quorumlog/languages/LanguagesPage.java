@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The programs on {@code docs/develop/languages.md}, and the one in README, as a reader copies them, but for the nodes' ports. */
+/** The programs that {@code docs/develop/languages.md} links to, as a reader copies them, but for the nodes' ports. */
 final class LanguagesPage {
     private static final int FIRST_PORT = 6500;
 
@@ -30,10 +30,10 @@ final class LanguagesPage {
         final Matcher section = match(
                 Pattern.compile("(?ms)^#+ " + Pattern.quote(heading) + "$.*?(?=^##|\\z)"),
                 text("docs/develop/languages.md"));
-        final List<String> programs = Pattern.compile("(?ms)^```\\w+\n(.*?)^```$")
+        final List<String> programs = Pattern.compile("\\.\\./examples/(.*?)\\)")
                 .matcher(section.group())
                 .results()
-                .map(program -> withPortsOf(cluster, program.group(1)))
+                .map(program -> example(program.group(1), cluster))
                 .toList();
         if (programs.isEmpty()) {
             throw new AssertionError("no program under " + heading);
@@ -41,9 +41,9 @@ final class LanguagesPage {
         return programs;
     }
 
-    /** The lines of Java in README, in a program that runs them so many times. */
+    /** The first lines of Java in {@code java.md}, in a program that runs them so many times. */
     static String readme(final ProcessCluster cluster, final int times) {
-        final String lines = match(Pattern.compile("(?ms)^```java\n(.*?)^```$"), text("README.md"))
+        final String lines = match(Pattern.compile("(?ms)^```java\n(.*?)^```$"), text("docs/develop/java.md"))
                 .group(1);
         return """
                 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -106,5 +106,9 @@ final class LanguagesPage {
                 .replaceAll(
                         port -> Integer.toString(cluster.clientPort(Integer.parseInt(port.group()) - FIRST_PORT + 1)))
                 .replace("scripts/client", "scripts/client --servers " + cluster.servers());
+    }
+
+    static String example(final String file, final ProcessCluster cluster) {
+        return withPortsOf(cluster, text("docs/examples/" + file));
     }
 }

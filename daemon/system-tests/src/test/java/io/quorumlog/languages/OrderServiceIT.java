@@ -6,14 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.ProcessCluster;
 import io.quorumlog.process.RespClient;
-import io.quorumlog.process.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,9 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The order service of {@code docs/develop/streams.md} applies each order once, although its consumers and the leader are killed. */
 @Tag("slow")
 final class OrderServiceIT {
-    private static final Pattern EXAMPLE =
-            Pattern.compile("(?ms)^## Example: an order service$.*?^```python\n(.*?)^```$");
-    private static final Pattern PORT = Pattern.compile("\\b650([012])\\b");
     private static final String PYTHON = Library.installed("conda/bin/python").toString();
 
     /** Runs the unchanged program, but stalls it between its first effect and that message's XACK. */
@@ -49,7 +43,7 @@ final class OrderServiceIT {
         Library.REDIS_PY.assume();
         saveExample();
         cluster.startAll();
-        cluster.awaitLevel(Level.STREAMS);
+        cluster.awaitLevel(Level.NEWEST);
 
         // Both consumers die with a batch pending. Its first order has taken effect, and the others have not.
         placeAll(1, 20);
@@ -96,13 +90,9 @@ final class OrderServiceIT {
     }
 
     private void saveExample() throws IOException {
-        final Matcher example = EXAMPLE.matcher(Files.readString(Version.ROOT.resolve("docs/develop/streams.md")));
-        assertTrue(example.find(), "the page has no example");
-        assertTrue(example.group(1).lines().count() <= 40, "the example has more than 40 lines");
-        Files.writeString(
-                cluster.directory().resolve("shop.py"),
-                PORT.matcher(example.group(1))
-                        .replaceAll(port -> Integer.toString(cluster.clientPort(Integer.parseInt(port.group(1)) + 1))));
+        final String example = LanguagesPage.example("streams/shop.py", cluster);
+        assertTrue(example.lines().count() <= 40, "the example has more than 40 lines");
+        Files.writeString(cluster.directory().resolve("shop.py"), example);
     }
 
     /** Each order has its own customer and item, so a ledger row identifies its order. */
