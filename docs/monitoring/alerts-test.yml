@@ -592,6 +592,19 @@ tests:
       - eval_time: 19m
         alertname: QuorumlogGroupStuck
 
+  - name: a group without series of its own
+    interval: 1m
+    input_series:
+      - series: quorumlog_groups_dead_letters{job="quorumlog", instance="node1:7500"}
+        values: "0 0 1"
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: QuorumlogGroupDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, job: quorumlog}
+            exp_annotations:
+              summary: A group has new dead letters
+
   - name: dead consumers under a periodic XTRIM
     interval: 1m
     input_series:

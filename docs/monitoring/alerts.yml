@@ -170,31 +170,36 @@ groups:
           summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} gets no messages, and its lag is {{ $value | humanize }}"
 
       - alert: QuorumlogGroupOldPending
-        expr: max by (job, stream, group) (last_over_time(quorumlog_group_oldest_pending_age_seconds[2m])) > 900
+        # Only groups with a large backlog have series of their own. The second line covers the others.
+        expr: |
+          max by (job, stream, group) (last_over_time(quorumlog_group_oldest_pending_age_seconds[2m])) > 900
+          or on (job) max by (job) (last_over_time(quorumlog_groups_oldest_pending_age_seconds[2m])) > 900
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has a pending message that is over 15 minutes old"
+          summary: "{{ if $labels.group }}Group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}A group{{ end }} has a pending message that is over 15 minutes old"
 
       - alert: QuorumlogGroupDeadLetters
         # The counters are replicated, so this also sees a rise across a failover.
         expr: |
           max by (job, stream, group) (quorumlog_group_dead_letters_total)
-          > min by (job, stream, group) (min_over_time(quorumlog_group_dead_letters_total[15m]))
+          - min by (job, stream, group) (min_over_time(quorumlog_group_dead_letters_total[15m])) > 0
+          or on (job) max by (job) (quorumlog_groups_dead_letters) - min by (job) (min_over_time(quorumlog_groups_dead_letters[15m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "Group {{ $labels.group }} of stream {{ $labels.stream }} has new dead letters"
+          summary: "{{ if $labels.group }}Group {{ $labels.group }} of stream {{ $labels.stream }}{{ else }}A group{{ end }} has new dead letters"
 
       - alert: QuorumlogGroupTrimmedUnread
         expr: |
           max by (job, stream, group) (quorumlog_group_trimmed_unread_total)
-          > min by (job, stream, group) (min_over_time(quorumlog_group_trimmed_unread_total[15m]))
+          - min by (job, stream, group) (min_over_time(quorumlog_group_trimmed_unread_total[15m])) > 0
+          or on (job) max by (job) (quorumlog_groups_trimmed_unread) - min by (job) (min_over_time(quorumlog_groups_trimmed_unread[15m])) > 0
         labels:
           severity: critical
         annotations:
-          summary: "Messages of stream {{ $labels.stream }} were removed before group {{ $labels.group }} got them"
+          summary: "Messages {{ if $labels.group }}of stream {{ $labels.stream }} were removed before group {{ $labels.group }} got them{{ else }}were removed unread{{ end }}"
 
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.

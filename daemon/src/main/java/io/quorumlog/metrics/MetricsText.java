@@ -200,6 +200,21 @@ public final class MetricsText {
         single("groups", GAUGE, "On the leader: consumer groups that exist.", all.groups());
         single("groups_lag_messages", GAUGE, "On the leader: the lag of all groups together.", all.lag());
         single("groups_pending_messages", GAUGE, "On the leader: pending messages of all groups.", all.pending());
+        single(
+                "groups_oldest_pending_age_seconds",
+                GAUGE,
+                "On the leader: of all groups.",
+                all.trouble().oldestPendingMs() / 1000);
+        single(
+                "groups_dead_letters",
+                GAUGE,
+                "On the leader: of all existing groups.",
+                all.trouble().deadLetters());
+        single(
+                "groups_trimmed_unread",
+                GAUGE,
+                "On the leader: of all existing groups.",
+                all.trouble().removedUnread());
         final List<GroupLags.Group> groups = all.largest();
         final List<String> labels = labelsThatFit(groups, GROUP_LABEL_BYTES);
         if (labels.isEmpty()) {

@@ -11,9 +11,14 @@ import java.util.List;
  * @param pending of all groups together
  * @param largest at most {@link #MAX_LISTED} groups with the largest backlog, in descending order
  */
-public record GroupLags(int groups, long lag, long pending, List<Group> largest) {
+public record GroupLags(int groups, long lag, long pending, Trouble trouble, List<Group> largest) {
+    /** Of all groups, so that alerts also cover those that are not listed. */
+    public record Trouble(long oldestPendingMs, long deadLetters, long removedUnread) {
+        public static final Trouble NONE = new Trouble(0, 0, 0);
+    }
+
     public static final int MAX_LISTED = 50;
-    public static final GroupLags NONE = new GroupLags(0, 0, 0, List.of());
+    public static final GroupLags NONE = new GroupLags(0, 0, 0, Trouble.NONE, List.of());
 
     /** The names are those of {@link #text}. */
     public record Group(

@@ -108,7 +108,9 @@ public final class Claim {
         if (!tree.contains(id)) {
             return Action.DROP;
         }
-        return isIdle(writer.deliveredMs()) ? Action.ASSIGN : Action.NONE;
+        final boolean isReserved =
+                !isJustId && deliveries < 0 && groups.row().policy().reserves(writer.deliveries());
+        return !isReserved && isIdle(writer.deliveredMs()) ? Action.ASSIGN : Action.NONE;
     }
 
     /** Returns false if the batch is full. */

@@ -32,9 +32,6 @@ public final class LagCollector implements BackgroundTask {
     private static final long NONE = -1;
     private static final StreamId LOWEST = new StreamId();
 
-    /** An ID from before 2001 is a counter, and not a time. */
-    private static final long FIRST_TIME_MS = 1_000_000_000_000L;
-
     private final Raft raft;
     private final ReplicaLog log;
 
@@ -182,7 +179,7 @@ public final class LagCollector implements BackgroundTask {
                 : streams.groups().idleMs(pending.deliveredMs());
         return Math.max(
                 idleMs,
-                pending.id().ms() < FIRST_TIME_MS
+                pending.id().ms() < PolicyRows.FIRST_TIME_MS
                         ? 0
                         : streams.nowMs() - pending.id().ms());
     }

@@ -14,6 +14,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * deletes the rows that are no longer needed.
  */
 public final class PolicyRows {
+    /** An ID from before September 2001 is a counter, and not a time. */
+    public static final long FIRST_TIME_MS = 1_000_000_000_000L;
+
     public static final byte TYPE = 'p';
     public static final int KEY_LENGTH = 1 + Long.BYTES;
     static final int EFFECT_BYTES =

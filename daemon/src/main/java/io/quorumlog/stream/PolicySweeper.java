@@ -34,6 +34,11 @@ public final class PolicySweeper implements BackgroundTask {
     private static final int MOVES_PER_STEP = 32;
     private static final int BYTES_PER_ITERATION = 256 * 1024;
     private static final int MAX_TOO_BIG = 65_536;
+    private static final int MAX_NAMED = 100;
+
+    /** On a full disk, a trim must release much more than its own entry takes. */
+    private static final int MIN_TRIM_WHEN_FULL = 16;
+
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -139,7 +144,8 @@ public final class PolicySweeper implements BackgroundTask {
         final long maxAgeMs = exists ? PolicyRows.maxAgeMs(scan.row()) : 0;
         final long expired = maxAgeMs > 0 && streams.row().length > 0 ? countExpired(maxAgeMs) : 0;
         scan.pass();
-        if (expired > 0 && (raft.acceptsProposals() || 2 * expired >= streams.row().length)) {
+        if (expired > 0
+                && (raft.acceptsProposals() || expired >= Math.min(MIN_TRIM_WHEN_FULL, streams.row().length / 2))) {
             streams.operations().trim(expired);
         }
         enter(exists && groups.first());
@@ -153,6 +159,7 @@ public final class PolicySweeper implements BackgroundTask {
         boolean has = exists;
         while (has && groups.row().policy().maxDeliveries() == 0) {
             has = groups.next();
+            notBeforeNs += PAUSE_NS_PER_STEP;
         }
         group = has ? new UnsafeBuffer(groups.row().name()) : null;
     }
@@ -162,12 +169,20 @@ public final class PolicySweeper implements BackgroundTask {
             return 0; // Spares the read between two rounds.
         }
         final StreamTree tree = streams.tree();
-        tree.find(tree.first());
+        // Messages with counters for IDs expire with the first later message whose ID is a time.
+        final long firstTimed = tree.rankFrom(new StreamId().set(PolicyRows.FIRST_TIME_MS, 0));
+        tree.find(Math.min(firstTimed, tree.end() - 1));
         final long oldestMs = tree.id().ms();
-        final long cutoffMs = oldestMs < 0 || oldestMs > streams.nowMs()
-                ? 0
-                : ageLimit.cutoffMs(maxAgeMs, oldestMs, previousNs, passNs);
-        return cutoffMs > Math.max(0, oldestMs) ? tree.rankFrom(new StreamId().set(cutoffMs, 0)) - tree.first() : 0;
+        if (oldestMs < PolicyRows.FIRST_TIME_MS || oldestMs > 2 * streams.nowMs()) {
+            if (mayWarn("MAXAGE")) {
+                warnings.accept(
+                        "MAXAGE does not delete " + describe(tree.id()) + ": its ID is not a time in milliseconds");
+            }
+            return 0;
+        }
+        final long cutoffMs =
+                oldestMs > streams.nowMs() ? 0 : ageLimit.cutoffMs(maxAgeMs, oldestMs, previousNs, passNs);
+        return cutoffMs > oldestMs ? tree.rankFrom(new StreamId().set(cutoffMs, 0)) - tree.first() : 0;
     }
 
     /** Returns whether the group is done for this pass. */
@@ -215,12 +230,24 @@ public final class PolicySweeper implements BackgroundTask {
     }
 
     private void warn(final StreamId id, final String reason) {
-        if (passNs - warnedNs.getOrDefault(reason, passNs - WARNING_PAUSE_NS) >= WARNING_PAUSE_NS) {
-            warnedNs.put(reason, passNs);
+        // A message that is too big is tried only once.
+        if (mayWarn(reason) || (reason.equals(DeadLetter.Obstacle.TOO_BIG.text) && tooBig.size() < MAX_NAMED)) {
             final byte[] name = groups.row().name();
-            warnings.accept("message " + id + " of stream '"
-                    + GroupLags.text(streams.row().name(), streams.row().nameLength()) + "' stays pending in group '"
-                    + GroupLags.text(name, name.length) + "', and is not dead-lettered: " + reason);
+            warnings.accept(describe(id) + " stays pending in group '" + GroupLags.text(name, name.length)
+                    + "', and is not dead-lettered: " + reason);
         }
+    }
+
+    private String describe(final StreamId id) {
+        return "message " + id + " of stream '"
+                + GroupLags.text(streams.row().name(), streams.row().nameLength()) + "'";
+    }
+
+    private boolean mayWarn(final String topic) {
+        final boolean isDue = passNs - warnedNs.getOrDefault(topic, passNs - WARNING_PAUSE_NS) >= WARNING_PAUSE_NS;
+        if (isDue) {
+            warnedNs.put(topic, passNs);
+        }
+        return isDue;
     }
 }

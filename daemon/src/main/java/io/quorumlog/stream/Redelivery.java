@@ -19,6 +19,8 @@ import java.util.function.Predicate;
 public final class Redelivery {
     public static final long NO_CLAIM = -1;
 
+    private static final int DELETED_PER_STEP = 512;
+
     /** The delivered messages. */
     public final IdList ids = new IdList();
 
@@ -60,6 +62,14 @@ public final class Redelivery {
                         && !find(DueOrder.IDLE, Math.min(claimMs, groups.nowMs() + 1), most, tree::contains, found))
                 || (policy.redeliverMs() > 0 && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
             return false;
+        }
+        if (found.stream().anyMatch(due -> !tree.contains(due.id()))
+                && !find(DueOrder.REDELIVERY, 0, most + DELETED_PER_STEP, unused -> true, found)) {
+            return false;
+        }
+        if (takesNew && claimMs == NO_CLAIM) {
+            // After XGROUP SETID, these are about to be delivered as new.
+            found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
         final Set<StreamId> seen = new TreeSet<>(StreamId::compare);
         for (final DueIndex.Due due : found) {

@@ -110,8 +110,8 @@ class MetricsTextTest {
 
     @Test
     void groupsHaveTotalsAndSeriesOfTheirOwn() {
-        final GroupLags groups =
-                new GroupLags(70, 900, 80, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0)));
+        final GroupLags groups = new GroupLags(
+                70, 900, 80, GroupLags.Trouble.NONE, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0)));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));
@@ -145,7 +145,8 @@ class MetricsTextTest {
                         1,
                         1))
                 .toList();
-        final String text = text("leader", MembersEntry.MAX_MEMBERS, 0, new GroupLags(99, 1, 1, groups));
+        final String text =
+                text("leader", MembersEntry.MAX_MEMBERS, 0, new GroupLags(99, 1, 1, GroupLags.Trouble.NONE, groups));
         assertTrue(text.length() < 2 * ReplyOutput.MAX_CLAIM_BYTES, text.length() + " bytes");
         return samples(text).keySet().stream()
                 .filter(sample -> sample.startsWith("quorumlog_group_lag_messages"))

@@ -33,6 +33,7 @@ class LagSurveyTest {
                         all.groups(),
                         all.lag(),
                         all.pending(),
+                        GroupLags.Trouble.NONE,
                         all.largest().stream()
                                 .map(each -> group(each.stream(), each.name(), each.lag(), each.pending()))
                                 .toList());
@@ -83,12 +84,17 @@ class LagSurveyTest {
 
         final Group idle = group("t", "idle", 0, 0);
         assertEquals(
-                new GroupLags(3, 34, 43, List.of(group("s", "careless", 0, 40), group("s", "slow", 34, 3), idle)),
+                new GroupLags(
+                        3,
+                        34,
+                        43,
+                        GroupLags.Trouble.NONE,
+                        List.of(group("s", "careless", 0, 40), group("s", "slow", 34, 3), idle)),
                 lags());
 
         member.ask("DEL s");
         member.idle(2);
-        assertEquals(new GroupLags(1, 0, 0, List.of(idle)), lags());
+        assertEquals(new GroupLags(1, 0, 0, GroupLags.Trouble.NONE, List.of(idle)), lags());
         member.ask("XGROUP DESTROY t idle");
         assertEquals(GroupLags.NONE, lags());
     }
@@ -109,7 +115,7 @@ class LagSurveyTest {
         final List<Group> largest = IntStream.range(0, GroupLags.MAX_LISTED)
                 .mapToObj(i -> group("z", "at" + i, 60 - i, 0))
                 .toList();
-        assertEquals(new GroupLags(MANY + 60, 60 * 61 / 2, 0, largest), lags());
+        assertEquals(new GroupLags(MANY + 60, 60 * 61 / 2, 0, GroupLags.Trouble.NONE, largest), lags());
     }
 
     @ParameterizedTest

@@ -199,4 +199,45 @@ class PolicyTest {
         assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105), group);
         assertEquals(8500, group.oldestPendingMs(), 1000);
     }
+
+    @Test
+    void maxAgeKeepsMessagesWhoseIdsAreNoTimes() {
+        member.ask("XADD s 1 f v", "XADD s 1700000000 f v", "XCFGSET s MAXAGE 2000");
+        member.idle(4);
+        assertEquals(2, member.number("XLEN s"));
+        assertTrue(member.notices.toString().contains("is not a time"), member.notices::toString);
+        member.ask("XADD s * f v");
+        member.idle(3);
+        assertEquals(0, member.number("XLEN s"));
+    }
+
+    @Test
+    void historyAndClaimsLeaveTheLastDeliveryToThePolicy() {
+        start(2, "REDELIVER 900 MAXDELIVER 3 DEADLETTER dead");
+        read();
+        assertEquals(List.of(1, 2), ids(member.ask("XREADGROUP GROUP g c STREAMS s 0")));
+        assertEquals(
+                "*1 *2 $1 s *0 *0 *3 $3 0-0 *0 *0",
+                member.ask("XREADGROUP GROUP g c STREAMS s 0", "XCLAIM s g d 0 1 2", "XAUTOCLAIM s g d 0 0"));
+        member.idle(1);
+        assertEquals(List.of(List.of(1), List.of(2)), List.of(read(), read()));
+    }
+
+    @Test
+    void trimmedPendingMessagesDoNotDelayOthers() {
+        start(300, "REDELIVER 900");
+        read();
+        member.ask("XTRIM s MAXLEN 1", "XADD s 301 f v");
+        member.idle(1);
+        assertEquals(List.of(300), ids(member.ask("XREADGROUP GROUP g c COUNT 1 STREAMS s >")));
+    }
+
+    @Test
+    void resetGroupGetsEachMessageOncePerReply() {
+        start(2, "REDELIVER 900");
+        read();
+        member.idle(1);
+        member.ask("XGROUP SETID s g 0");
+        assertEquals(List.of(1, 2), read());
+    }
 }

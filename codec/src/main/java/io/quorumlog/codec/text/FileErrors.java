@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import org.jspecify.annotations.NullMarked;
 
 /** The JDK's messages for these failures name only the file. */
+@NullMarked
 public final class FileErrors {
     private FileErrors() {}
 

@@ -6,9 +6,11 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Parses the times that people give on a command line. */
+@NullMarked
 public final class TimeText {
     public static final String EXPECTED = "a duration such as 10m or 1h30m, or a time such as 2026-12-24T18:00:00Z";
 

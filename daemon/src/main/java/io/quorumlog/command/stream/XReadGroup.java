@@ -477,8 +477,12 @@ public final class XReadGroup extends StreamsRead {
         final PendingCursor pending = groups.pending();
         boolean has = number != 0 && most > 0 && from.increment() && pending.seek(from, number, PendingCursor.ANY_TIME);
         while (has) {
-            ids.add(pending.id());
-            has = ids.size() < most && pending.next();
+            if (groups.row().policy().reserves(pending.deliveries())) {
+                has = pending.nextRun();
+            } else {
+                ids.add(pending.id());
+                has = ids.size() < most && pending.next();
+            }
         }
         return ids;
     }

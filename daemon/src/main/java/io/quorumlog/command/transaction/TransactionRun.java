@@ -14,6 +14,7 @@ import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.DiskUse;
 import io.quorumlog.command.Handler;
+import io.quorumlog.command.Keyword;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
 import io.quorumlog.command.Prefetch;
@@ -121,7 +122,7 @@ final class TransactionRun implements Transaction.Run {
                 }
                 mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
                 deletedIds += DELETING.contains(request.command()) ? request.argumentCount() - 2 : 0;
-                if (!BOUNDED.contains(request.command())) {
+                if (!BOUNDED.contains(request.command()) || mayTrimByGroups(request)) {
                     maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
                 }
                 if (maxSeconds != Integer.MAX_VALUE && startNs < context.node().nextSlowTransactionNs) {
@@ -427,5 +428,17 @@ final class TransactionRun implements Transaction.Run {
             throw Invariant.impossible("a queued request is malformed");
         }
         return parser.request();
+    }
+
+    /** The options end before the usual ID, which is an asterisk. */
+    private boolean mayTrimByGroups(final Request queued) {
+        final ArgumentCursor options = context.node().arguments(queued, 2);
+        while (queued.command() == Command.XADD && options.remaining() > 3 && !options.accept('*')) {
+            if (options.accept(Keyword.ACKED) || options.accept(Keyword.DELREF)) {
+                return true;
+            }
+            options.at(options.position() + 1);
+        }
+        return false;
     }
 }

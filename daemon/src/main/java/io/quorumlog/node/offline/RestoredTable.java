@@ -77,7 +77,10 @@ final class RestoredTable {
         final long maxAgeMs = rows.find(policy, 0, PolicyRows.KEY_LENGTH, found) ? PolicyRows.maxAgeMs(found) : 0;
         if (maxAgeMs > 0 && clearsExpiry) {
             changes.put(policy, PolicyRows.KEY_LENGTH, length);
-        } else if (maxAgeMs > 0 && stream.length > 0 && expired++ < MAX_NAMED) {
+        } else if (maxAgeMs > 0
+                && stream.length > 0
+                && stream.lastId.ms() >= PolicyRows.FIRST_TIME_MS
+                && expired++ < MAX_NAMED) {
             losses.add(BackupList.name(stream) + ": MAXAGE deletes "
                     + (stream.lastId.compare(Math.max(0, nowMs - maxAgeMs), 0) < 0
                             ? "all " + stream.length + " messages"

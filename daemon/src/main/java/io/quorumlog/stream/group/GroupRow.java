@@ -102,7 +102,7 @@ public final class GroupRow {
     /** The messages that were trimmed or deleted before the group got them, since its creation or its last SETID. */
     public long removedUnread(final StreamRow stream, final long lag) {
         final long read = passed > 0 ? passed - 1 : entriesRead;
-        return read < 0 ? 0 : Math.max(0, stream.entriesAdded - read - lag);
+        return read < 0 ? 0 : Math.max(0, stream.entriesAdded - Math.max(stream.length, read + lag));
     }
 
     /** Returns its length. */

@@ -13,6 +13,9 @@ public final class LagRanking {
     private int groups;
     private long totalLag;
     private long totalPending;
+    private long maxPendingMs;
+    private long deadLetters;
+    private long removedUnread;
 
     private static final class Place {
         final byte[] stream = new byte[MessageEntry.MAX_NAME_LENGTH];
@@ -48,6 +51,9 @@ public final class LagRanking {
         groups = 0;
         totalLag = 0;
         totalPending = 0;
+        maxPendingMs = 0;
+        deadLetters = 0;
+        removedUnread = 0;
     }
 
     /** The earlier group wins a tie, so that the same groups stay listed. */
@@ -74,6 +80,9 @@ public final class LagRanking {
         groups++;
         totalLag += lag;
         totalPending += group.pending;
+        maxPendingMs = Math.max(maxPendingMs, oldestPendingMs);
+        deadLetters += place.deadLetters;
+        removedUnread += place.removedUnread;
     }
 
     private int listed() {
@@ -85,6 +94,7 @@ public final class LagRanking {
                 groups,
                 totalLag,
                 totalPending,
+                new GroupLags.Trouble(maxPendingMs, deadLetters, removedUnread),
                 Arrays.stream(places, 0, listed()).map(Place::toGroup).toList());
     }
 

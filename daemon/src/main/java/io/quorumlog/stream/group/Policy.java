@@ -26,4 +26,9 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries) {
                 ? NEVER
                 : deliveredMs + Math.min(redeliverMs << doublings, Math.max(redeliverMs, backoffMs));
     }
+
+    /** Whether claims and reads of a consumer's history must leave a message to redelivery, which returns a last delivery alone. */
+    public boolean reserves(final long deliveries) {
+        return redeliverMs > 0 && isExhausted(increment(deliveries));
+    }
 }
