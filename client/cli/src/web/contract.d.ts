@@ -60,7 +60,7 @@ interface FiguresEvent {
 interface Bytes {
     /** The whole length. */
     bytes: number;
-    /** Base64 of the first bytes: 4 KiB of an entry, and 512 of a field. A stream's name is always whole. */
+    /** Base64 of the first bytes: 4 KiB of an entry, and 64 KiB of a message. A stream's name is always whole. */
     payload: string;
 }
 
@@ -73,36 +73,62 @@ interface Entry extends Bytes {
 interface Stream {
     name: Bytes;
     length: number;
-    lastId: string;
-    /** The largest lag of its groups, if it has any. */
-    lag?: number;
+    groups: number;
+    /** The largest of its groups. */
+    lag: number;
+    pending: number;
+    /** Of the oldest unread or pending message; 0 if there is none, or its time is unknown. */
+    ageMs: number;
+}
+
+/** A pending message. */
+interface Delivery {
+    id: string;
+    consumer: Bytes;
+    /** Negative if it was released. */
+    idleMs: number;
+    deliveries: number;
+    message?: Message;
 }
 
 interface Group {
+    stream: Bytes;
     name: Bytes;
     consumers: number;
     pending: number;
     lag: number;
-    /** The pending message with the lowest ID. */
-    oldest?: {id: string; consumer: Bytes; idleMs: number; deliveries: number};
+    ageMs: number;
+    deadLetters: number;
+    lastDeliveredId: string;
+    trouble: 'stuck' | 'behind' | 'dead-letters' | null;
+    oldest?: Delivery;
+    policy: {redeliverMs: number; backoffMs: number; maxDeliveries: number; deadLetters?: Bytes};
+}
+
+interface GroupDetails extends Group {
+    history: {at: number; lag: number; pending: number}[];
+    members: {name: Bytes; pending: number; idleMs: number}[];
+    deliveries: Delivery[];
+    hasMore: boolean;
 }
 
 interface GroupPage {
-    /** The number of the stream's groups. */
     total: number;
-    /** Those with the largest backlog, in the order of their names. */
     groups: Group[];
 }
 
 interface StreamPage {
-    /** The number of all streams, whatever the filter. */
+    /** Of the streams that match the filter. */
     total: number;
-    /** The cursor of the next page; null on the last one. */
-    next: string | null;
+    isComplete: boolean;
+    staleMs: number;
     streams: Stream[];
+    totalInTrouble: number;
+    inTrouble: Group[];
 }
 
 interface Message {
+    isDeadLetter: boolean;
     id: string;
     /** Names and values in turn. */
     fields: Bytes[];
@@ -111,9 +137,9 @@ interface Message {
 }
 
 interface MessagePage {
-    /** Newest first. */
     messages: Message[];
-    hasOlder: boolean;
+    /** The ID at which the next page starts. */
+    next: string | null;
 }
 
 /** Why the cluster can't answer now. */

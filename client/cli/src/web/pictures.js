@@ -10,10 +10,11 @@ import {execFileSync} from 'node:child_process';
 import {fileURLToPath} from 'node:url';
 import {chromium} from 'playwright-core';
 
-const ENTRIES = [
-    '{"type":"order.placed","order":460302,"customer":"c-884","total":"69.90"}', 'parcel 460279 left the warehouse',
-    '{"type":"payment.settled","order":460302,"reference":90071992547409931234}', '{"type":"stock.reserved","order":460302,"items":[{"sku":"A-17","count":2}]}',
-    'parcel 460280 left the warehouse', '{"type":"order.shipped","order":460302,"carrier":"post"}',
+const COMMANDS = [
+    'xgroup create orders billing 0 mkstream', 'xgroup create payments ledger 0 mkstream',
+    ...Array.from({length: 40}, (_, i) => `xadd ${i % 4 ? 'orders' : 'payments'} ${Date.now() - 420_000 + i * 9000} order ${460_300 + i}`),
+    'xreadgroup group ledger ledger-1 noack streams payments >', 'xreadgroup group billing worker-2 count 1 streams orders >',
+    ...Array(3).fill('xreadgroup group billing worker-2 streams orders 0'),
 ];
 
 /** @param {string} name */
@@ -21,19 +22,8 @@ const file = name => fileURLToPath(new URL(`../../../../docs/images/${name}.png`
 
 const [address] = process.argv.slice(2);
 const browser = await chromium.launch({executablePath: execFileSync('which', ['chromium'], {encoding: 'utf8'}).trim()});
-const open = async () => {
-    const opened = await browser.newPage({viewport: {width: 1280, height: 640}, reducedMotion: 'reduce'});
-    await opened.goto(address);
-    return opened;
-};
-let page = await open();
-
-/** @param {string} entry */
-async function append(entry) {
-    await page.locator('#message').fill(entry);
-    await page.keyboard.press('Enter');
-    await page.locator('#message:placeholder-shown').waitFor();
-}
+const page = await browser.newPage({viewport: {width: 1280, height: 680}, reducedMotion: 'reduce'});
+await page.goto(address);
 
 /** Waits until a node leads, and returns its id. @param {string} answering */
 async function leader(answering) {
@@ -42,13 +32,10 @@ async function leader(answering) {
 }
 
 const old = await leader('3 of 3 reachable');
-for (const entry of ENTRIES) {
-    await append(entry);
-}
-page = await open(); // as if somebody else had appended those
-await leader('3 of 3 reachable');
-await append('hello');
-await page.locator('.mine .yes').nth(2).waitFor();
+execFileSync(fileURLToPath(new URL('../../../../scripts/client', import.meta.url)), {input: COMMANDS.join('\n')});
+await page.locator('#first-add textarea').fill('hello');
+await page.keyboard.press('Enter');
+await page.getByRole('link', {name: 'demo'}).waitFor();
 await page.screenshot({path: file('console')});
 
 await page.getByRole('button', {name: `Kill node ${old}`, exact: true}).click();

@@ -3,12 +3,14 @@ package io.quorumlog.client;
 import io.quorumlog.client.internal.CallTime;
 import io.quorumlog.client.internal.Deadlines;
 import io.quorumlog.client.internal.NodeConnection;
+import io.quorumlog.client.internal.Requests;
 import io.quorumlog.client.internal.ServerAddress;
 import io.quorumlog.client.internal.StatusText;
 import io.quorumlog.codec.resp.Reply;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -280,5 +282,26 @@ final class NodeCalls implements AutoCloseable {
     @Override
     public void close() {
         pool.close();
+    }
+
+    Reply transaction(List<byte[]> commands) {
+        List<byte[]> frames = new ArrayList<>(commands);
+        frames.add(0, Requests.of("MULTI".getBytes(StandardCharsets.US_ASCII)));
+        frames.add(Requests.of("EXEC".getBytes(StandardCharsets.US_ASCII)));
+        finder.survivor().check();
+        CallTime time = callTime.begin(0);
+        LeaderFinder.Rounds rounds = new LeaderFinder.Rounds(time);
+        do {
+            List<Reply> replies = exchangeOnce(liveLeader(time, rounds), frames, time);
+            rounds.answered();
+            Reply outcome = replies.stream()
+                    .filter(Reply.Failure.class::isInstance)
+                    .findFirst()
+                    .orElse(replies.get(frames.size() - 1));
+            if (!mustBeRepeated(outcome)) {
+                return outcome;
+            }
+        } while (finder.next(rounds));
+        throw new UnavailableException("no leader answered" + finder.because());
     }
 }

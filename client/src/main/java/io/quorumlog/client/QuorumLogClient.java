@@ -542,6 +542,26 @@ public final class QuorumLogClient implements AutoCloseable {
         return calls().leaderOnce(commands.stream().map(Requests::of).toList());
     }
 
+    /**
+     * Runs stream commands and appends on the leader as one transaction, at most once.
+     *
+     * @param commands at most {@link #MAX_BATCH_ENTRIES}, without MULTI and EXEC.
+     * @return the reply to EXEC, the error that aborted the transaction, or the error UNCERTAIN.
+     * @throws UnavailableException if no leader was found within the timeout, or the client is closed.
+     */
+    public Reply transaction(List<byte[][]> commands) {
+        if (commands.size() > MAX_BATCH_ENTRIES
+                || commands.stream().anyMatch(words -> name(words).matches("MULTI|EXEC|DISCARD|RESET|QUIT"))) {
+            throw new IllegalArgumentException(
+                    "expected at most " + MAX_BATCH_ENTRIES + " commands, none of which starts or ends a transaction");
+        }
+        // A node without streams might refuse MULTI, and still run the appends.
+        Reply probe = command("DBSIZE");
+        return probe instanceof Reply.Failure
+                ? probe
+                : calls().transaction(commands.stream().map(Requests::of).toList());
+    }
+
     /** Null if the command may be sent as it is. */
     private static Reply.Failure refusal(byte[][] arguments) {
         String word = name(arguments);

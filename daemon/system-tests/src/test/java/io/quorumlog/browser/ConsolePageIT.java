@@ -22,6 +22,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +78,7 @@ final class ConsolePageIT {
                 .servers(clone.servers())
                 .timeout(ProcessCluster.PATIENCE)
                 .build();
+        ProcessCluster.untilTrue("streams", () -> client.command("DBSIZE") instanceof Reply.Number);
         client.append(bytes("{\"order\":90071992547409931234,\"items\":[1,2]}"));
     }
 
@@ -116,6 +118,7 @@ final class ConsolePageIT {
         if (stopped != 0) {
             clone.cluster("restart", Integer.toString(stopped)); // the test has failed, and the next shall not
         }
+        client.command("FLUSHALL");
         chromium.assertNoComplaints(text -> isFailureExpected && text.startsWith("Failed to load resource"));
     }
 
@@ -123,6 +126,7 @@ final class ConsolePageIT {
 
     @Test
     void whatIsTypedEntersTheLogOfAllMembers() {
+        link("Log").click();
         final Locator message = page.getByLabel("Append an entry");
         message.fill("hello");
         message.press("Enter");
@@ -137,11 +141,12 @@ final class ConsolePageIT {
         assertThat(message).hasValue("");
         assertEquals("hello", text(client.read(client.last(), 1).get(0).payload()));
         assertThat(page).hasTitle(Pattern.compile("^Node \\d is the leader, term \\d+, 3 of 3 reachable · quorumlog$"));
-        picture("desktop.png");
+        picture("log.png");
     }
 
     @Test
     void whateverAnEntryHoldsIsShownAsText() {
+        link("Log").click();
         client.append(bytes("<img src=x onerror=alert(1)><script>alert(2)</script>"));
         client.append(bytes("abc\u202edef\0ghi"));
         client.append(new byte[] {(byte) 0xff, 0, 1});
@@ -164,6 +169,7 @@ final class ConsolePageIT {
 
     @Test
     void whatCameBetweenIsNotOverlooked() {
+        link("Log").click();
         isFailureExpected = true;
         page.getByLabel("Only if nothing else is appended first").check();
         final long between = client.append(bytes("between"));
@@ -183,6 +189,7 @@ final class ConsolePageIT {
 
     @Test
     void anIndexATimeAndATextAreFound() {
+        link("Log").click();
         final long first = client.append(bytes("needle 1"));
         for (int i = 0; i < 20; i++) {
             client.append(bytes("hay " + i));
@@ -203,7 +210,7 @@ final class ConsolePageIT {
         assertThat(entries).hasCount(1);
         jump.fill("no such text");
         jump.press("Enter");
-        assertThat(page.locator("#entries-note")).containsText("No entry contains “no such text”.");
+        assertThat(page.locator("#entries-note")).containsText("No plain entry contains “no such text”.");
 
         jump.fill("1999-12-31");
         jump.press("Enter");
@@ -288,6 +295,7 @@ final class ConsolePageIT {
 
     @Test
     void theConsoleMayEndAndComeBack() throws IOException {
+        link("Log").click();
         isFailureExpected = true;
         page.getByLabel("Append an entry").fill("typed before");
         clone.killConsole();
@@ -304,6 +312,7 @@ final class ConsolePageIT {
 
     @Test
     void aPageThatNobodySeesClosesItsStream() {
+        link("Log").click();
         isFailureExpected = true;
         final AtomicInteger closed = new AtomicInteger();
         page.onRequestFailed(request -> closed.addAndGet(request.url().endsWith("/events") ? 1 : 0));
@@ -329,49 +338,114 @@ final class ConsolePageIT {
 
     @Test
     @OpensItsOwnPage
-    void streamsAndTheirGroupsAndMessagesAreShownAsText() {
-        final String hostile = "<img src=x onerror=alert(1)>\u202e" + "w".repeat(200);
-        ProcessCluster.untilTrue("streams", () -> client.command("DBSIZE") instanceof Reply.Number);
-        try {
-            for (int i = 1; i <= 12; i++) {
-                client.command("XADD", "orders-" + i, "1", "n", "first");
-                client.command("XADD", hostile, Integer.toString(i), "<b>", "<script>alert(" + i + ")</script>");
-            }
-            open(new Browser.NewContextOptions().setViewportSize(390, 844), JUDGE);
-            page.locator("#streams").scrollIntoViewIfNeeded();
-            final Locator streams = page.locator("#stream-list li");
-            assertThat(streams).hasCount(10);
-            assertThat(page.locator("#streams-total")).hasText("13");
-            button("More streams").click();
-            assertThat(streams).hasCount(3);
+    void namesAndMessagesAreShownAsText() {
+        final String hostile = "<img src=x onerror=alert(1)>&\u202e" + "w".repeat(200);
+        final String shown = hostile.replace("\u202e", "\\u202e");
+        client.command("XADD", hostile, "1", "<b>", "<script>alert(1)</script>");
+        client.command("XGROUP", "CREATE", hostile, hostile, "0");
+        client.command("XREADGROUP", "GROUP", hostile, hostile, "STREAMS", hostile, ">");
+        open(new Browser.NewContextOptions().setViewportSize(390, 844), JUDGE);
+        link(shown).click();
+        final Locator messages = page.locator("#message-list li");
+        assertThat(messages).containsText("1-0<b> <script>alert(1)</script>");
+        client.command(
+                bytes("XADD"), bytes(hostile), bytes("2"), new byte[] {(byte) 0xff, 0}, bytes("x".repeat(65_600)));
+        assertThat(messages.first()).containsText("2-0ff 00 xxx");
+        messages.first().click();
+        assertThat(page.getByText("and 66 more bytes")).isVisible();
+        assertFits("a stream");
+        link(shown).click();
+        assertThat(page.locator("#pending-list")).containsText("with " + shown + " for ");
+        assertFits("a group");
+        assertThat(page.locator("main img, main script, .rows b")).hasCount(0);
+    }
 
-            page.getByLabel("Filter streams by name").fill("<img");
-            assertThat(streams).hasCount(1);
-            assertThat(streams).containsText("<img src=x onerror=alert(1)>\\u202ewww");
-            streams.locator("button").click();
-            final Locator messages = page.locator("#message-list li");
-            assertThat(messages.first()).hasText("12-0<b> <script>alert(12)</script>");
-            client.command(
-                    bytes("XADD"), bytes(hostile), bytes("13"), new byte[] {(byte) 0xff, 0}, bytes("x".repeat(600)));
-            assertThat(messages.first()).hasText("13-0ff 00 " + "x".repeat(512) + " and 88 more bytes");
-            assertThat(page.locator("#stream-groups")).isHidden();
-            client.command("XGROUP", "CREATE", hostile, hostile, "0");
-            client.command("XREADGROUP", "GROUP", hostile, hostile, "COUNT", "2", "STREAMS", hostile, ">");
-            final String shown = hostile.replace("\u202e", "\\u202e");
-            assertThat(page.locator("#group-list li"))
-                    .containsText(shown + "Consumers 1Pending 2Lag 11Oldest pending: 1-0, with " + shown + " for ");
-            assertThat(streams).containsText("Largest lag 11");
-            button("13-0").click();
-            assertFits("streams");
-            assertEquals(List.of(), judged("{}"));
-            picture("phone-streams.png");
-            button("Older messages").click();
-            assertThat(messages).hasCount(3);
-            assertThat(page.locator("#streams img, #streams script, #streams b"))
-                    .hasCount(0);
-        } finally {
-            client.command("FLUSHALL"); // Other tests count the page's controls.
+    @Test
+    @OpensItsOwnPage
+    void stuckMessageIsFoundAndFreed() {
+        isFailureExpected = true;
+        final long firstMs = System.currentTimeMillis() - 600_000;
+        for (int i = 0; i < 33; i++) {
+            run("XADD events-" + i + " * n 1");
+            run("XADD orders " + (firstMs + 1000 * i) + " order {\"id\":" + i + ",\"items\":[\"lamp-" + i + "\"]}");
         }
+        final String stuck = firstMs + "-0";
+        run("XGROUP CREATE orders billing 0");
+        run("XGROUP POLICY orders billing REDELIVER 3600000 MAXDELIVER 5 DEADLETTER failed");
+        run("XREADGROUP GROUP billing worker-1 COUNT 3 STREAMS orders >");
+        run("XCLAIM orders billing worker-2 0 " + stuck + " IDLE 300000");
+        run("XNACK orders billing FATAL IDS 1 " + (firstMs + 1000));
+        open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE), JUDGE);
+        assertThat(page.locator("#trouble")).containsText(stuck + " is stuck: with worker-2");
+        inspect("cluster");
+
+        link("billing").click();
+        final Locator pending = page.locator("#pending-list li");
+        pending.first().locator("summary").click();
+        assertEquals(
+                "{\n  \"id\": 0,\n  \"items\": [\n    \"lamp-0\"\n  ]\n}",
+                pending.first().locator("dd").innerText());
+        inspect("group");
+        button("Acknowledge " + stuck).click();
+        button("Cancel").click();
+        button("Claim " + stuck).click();
+        inspect("dialog");
+        enter("#confirm-input", "worker-3");
+        assertThat(pending.first()).containsText("with worker-3");
+        button("Acknowledge " + stuck).click();
+        button("Acknowledge").click();
+        assertThat(pending).hasCount(1);
+        button("Reset this group").click();
+        enter("#confirm-input", Instant.ofEpochMilli(firstMs + 26_000).toString());
+        assertThat(page.locator("#group-chart")).containsText("Lag 7");
+
+        link("failed").click();
+        page.locator("#message-list button").click();
+        button("Requeue").click();
+        assertThat(page.locator("#message-list")).containsText("There are no messages.");
+        link("Streams").first().click();
+        assertThat(page.locator("#stream-list li").first()).containsText("ordersLength 34Lag 8Pending 1");
+        inspect("streams");
+        page.locator("#stream-sort").selectOption("name");
+        link("More streams").click();
+        link("orders").click();
+        final Locator messages = page.locator("#message-list li");
+        assertThat(messages.first()).containsText("\"lamp-1\"");
+        enter("#stream-add textarea", "grüße");
+        assertThat(messages.first()).containsText("text grüße");
+        inspect("stream");
+        enter("#message-query", "lamp-0");
+        assertThat(messages).hasCount(1);
+        enter("#message-query", Instant.ofEpochMilli(firstMs + 4500).toString());
+        page.reload();
+        assertThat(messages.first()).containsText("lamp-5");
+        page.goBack();
+        assertThat(messages.first()).containsText("lamp-0");
+    }
+
+    private static void run(final String command) {
+        final Reply reply = client.command(command.split(" "));
+        assertTrue(!(reply instanceof Reply.Failure), reply::toString);
+    }
+
+    private void enter(final String selector, final String text) {
+        page.locator(selector).fill(text);
+        page.keyboard().press("Enter");
+    }
+
+    private Locator link(final String name) {
+        return page.getByRole(
+                AriaRole.LINK, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    /** Checks a view, narrow and wide. */
+    private void inspect(final String view) {
+        page.setViewportSize(390, 844);
+        page.waitForFunction("() => document.scrollingElement.scrollWidth === 390");
+        picture(view + "-narrow.png");
+        page.setViewportSize(1280, 900);
+        assertEquals(List.of(), judged("{}"), view);
+        picture(view + "-wide.png");
     }
 
     // For everybody.
@@ -385,10 +459,12 @@ final class ConsolePageIT {
         picture("phone-dark.png");
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.LIGHT));
         picture("phone.png");
+        link("Log").click();
         page.locator("#entries .index").first().click();
         assertFits("an open entry");
         page.getByLabel("Hex").check();
         assertFits("hexadecimal");
+        link("Cluster").click();
         button("Watch it in slow motion").click();
         assertThat(page.locator("#steps")).isVisible();
         assertFits("replay");
@@ -486,6 +562,8 @@ final class ConsolePageIT {
         button("Watch it in slow motion").click();
         assertThat(page.locator("#steps")).isVisible();
         assertEquals(List.of(), judged("{}"));
+        link("Log").click();
+        assertEquals(List.of(), judged("{}"));
     }
 
     /** What axe-core finds wrong. */
@@ -498,10 +576,14 @@ final class ConsolePageIT {
     @OpensItsOwnPage
     void withReducedMotionNothingMoves() {
         open(new Browser.NewContextOptions().setViewportSize(1280, 900).setReducedMotion(ReducedMotion.REDUCE));
+        page.locator("#first-add textarea").fill("quietly");
+        button("Add").click();
+        assertThat(page.locator("#first-add output")).containsText("Added as");
+        assertThat(page.locator("#ring .dot")).hasCount(0);
+        link("Log").click();
         page.getByLabel("Append an entry").fill("quietly");
         button("Append").click();
         assertThat(page.locator("#entries .entry").first()).containsText("quietly");
-        assertThat(page.locator("#ring .dot")).hasCount(0);
         assertEquals(0, page.locator("html").evaluate("html => document.getAnimations().length"));
     }
 

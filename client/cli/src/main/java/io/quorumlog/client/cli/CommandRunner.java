@@ -37,6 +37,9 @@ final class CommandRunner {
                             "streams",
                             "groups",
                             "consumers",
+                            "pending",
+                            "seek",
+                            "requeue",
                             "xadd",
                             "xrange",
                             "xrevrange",
@@ -116,7 +119,7 @@ final class CommandRunner {
             case "xrange" -> List.of(Start.SINCE, Start.LAST, "--raw", "--json");
             case "xrevrange" -> List.of("--raw", "--json");
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
-            case "status", "members", "streams", "groups", "consumers", "xpending" -> List.of("--json");
+            case "status", "members", "streams", "groups", "consumers", "pending", "xpending" -> List.of("--json");
             case "backup" -> List.of("--full", "--stale", "--verify");
             case "import", "export" -> List.of("--state", "--match", "--prefix", "--finish");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
@@ -163,13 +166,21 @@ final class CommandRunner {
             case "exec" -> {
                 checkCount(words, words.size() == 1);
                 transaction = null;
-                open.exec(client, isNamedWriter ? lineNumber : 0).forEach(printer::index);
+                open.exec(client, isNamedWriter ? lineNumber : 0, printer);
             }
             case "discard" -> {
                 transaction = null;
                 printer.hint("discarded");
             }
-            default -> throw new CommandFailure("only append, appendif, exec and discard are allowed after multi");
+            default -> {
+                if (!OF_STREAMS.containsKey(command(words))) {
+                    throw new CommandFailure(
+                            "only append, appendif, stream commands, exec and discard are allowed after multi");
+                }
+                refuseForWriter(words);
+                open.add(unescaped(words));
+                printer.hint("queued");
+            }
         }
     }
 
@@ -223,6 +234,7 @@ final class CommandRunner {
                 new StreamCommands(client, printer.as(format(words, 3)))
                         .consumers(payload(words.get(1)), payload(words.get(2)));
             }
+            case "pending", "seek", "requeue" -> groupCommand(withoutFormat(words, 3), printer.as(format(words, 3)));
             case "xrange", "xrevrange", "xtail" ->
                 readStream(withoutFormat(words, 2), printer.as(format(words, 2)), stop);
             case "status" -> {
@@ -323,11 +335,34 @@ final class CommandRunner {
         return words.stream().map(this::payload).toList();
     }
 
-    private Reply changeStream(List<byte[]> words) {
+    private void groupCommand(List<byte[]> words, ReplyPrinter printer) {
+        checkCount(words, words.size() >= 2);
+        GroupCommands group = new GroupCommands(client, printer, payload(words.get(1)));
+        List<String> rest = texts(words.subList(2, words.size()));
+        if (command(words).equals("pending")) {
+            long count = StreamCommands.takeCount(rest);
+            checkCount(words, rest.size() == 1);
+            group.pending(payload(words.get(2)), count);
+            return;
+        }
+        refuseForWriter(words);
+        if (command(words).equals("seek")) {
+            checkCount(words, rest.size() == 2);
+            group.seek(payload(words.get(2)), rest.get(1));
+        } else {
+            group.requeue(rest, errors);
+        }
+    }
+
+    private void refuseForWriter(List<byte[]> words) {
         if (isNamedWriter) {
             throw new CommandFailure(
                     command(words) + " can't be used with --writer, because a resumed run could repeat it");
         }
+    }
+
+    private Reply changeStream(List<byte[]> words) {
+        refuseForWriter(words);
         boolean retries = retryUncertain && command(words).equals(StreamWrites.XADD);
         for (int repeats = 0; ; repeats++) {
             Reply reply = StreamWrites.sendOne(client, words);

@@ -41,7 +41,8 @@ final class Filter {
     /** Longer xadd lines run one at a time, which bounds the memory of those that are read ahead. */
     private static final int SHORT_LINE_BYTES = 8 * 1024;
 
-    private static final List<String> OWN_STREAM_COMMANDS = List.of("xtail", "streams", "groups", "consumers");
+    private static final List<String> OWN_STREAM_COMMANDS =
+            List.of("xtail", "streams", "groups", "consumers", "pending", "seek", "requeue");
 
     private final QuorumLogClient client;
     private final CommandRunner runner;

@@ -7,8 +7,8 @@ final class HelpText {
             append PAYLOAD           append an entry and print its index once it is committed
             appendif LAST PAYLOAD    append only if the last client entry has index LAST
                                      (0: empty log)
-            multi                    start an atomic batch of the following appends
-            exec                     append the batch, all or nothing, and print its indexes
+            multi                    start an atomic batch of the following appends and stream commands
+            exec                     run the batch as one step, and print its results
             discard                  drop the batch
             read FROM [count N] [block MS] [fresh] [all] [--raw | --json]
                                      print up to N (default %d) committed entries, starting
@@ -32,6 +32,17 @@ final class HelpText {
             consumers STREAM GROUP [--json]
                                      list a group's consumers: name, pending messages, idle
                                      milliseconds
+            pending STREAM GROUP [count N] [--json]
+                                     print pending messages: ID, consumer, idle milliseconds, deliveries, fields
+            seek STREAM GROUP FROM   reset a group to an ID, 0, $ (the end), 10m (ago) or 2026-12-24T18:00:00Z
+            requeue STREAM [ID ...]  return these dead letters, or all in STREAM, to their groups
+            xgroup create STREAM GROUP ID [mkstream]
+                                     create a group after an ID (0: all messages; $: only new ones)
+            xgroup policy STREAM GROUP [redeliver MS [backoff MS]] [maxdeliver N deadletter STREAM] [off]
+                                     set or print a group's delivery policy; xgroup help lists further subcommands
+            xack STREAM GROUP ID ... acknowledge messages
+            xpending STREAM GROUP [[idle MS] START END N [CONSUMER]] [--json]
+                                     count or list pending messages, without their fields
             xadd STREAM [maxlen N] [iflast ID] ID FIELD VALUE [FIELD VALUE ...]
                                      add a message to a stream and print its ID; the ID *
                                      generates one; FIELD -- TEXT takes the rest of the

@@ -78,6 +78,17 @@ final class JsonLine {
         return JsonText.object(json -> pendingFields(json, pending));
     }
 
+    static byte[] pending(GroupReader.Pending pending, Message message) {
+        return JsonText.object(json -> {
+            pendingFields(json, pending);
+            if (message == null) {
+                json.writeNullField("fields");
+            } else {
+                fields(json, message);
+            }
+        });
+    }
+
     private static void pendingFields(JsonGenerator json, GroupReader.Pending pending) throws IOException {
         json.writeStringField("id", pending.id().toString());
         bytes(json, "consumer", pending.consumer());
@@ -128,9 +139,13 @@ final class JsonLine {
         }
     }
 
-    /** The fields are an object if that loses nothing, and otherwise an array of names and values in Base64. */
     private static void idAndFields(JsonGenerator json, Message message) throws IOException {
         json.writeStringField("id", message.id().toString());
+        fields(json, message);
+    }
+
+    /** The fields are an object if that loses nothing, and otherwise an array of names and values in Base64. */
+    private static void fields(JsonGenerator json, Message message) throws IOException {
         List<byte[]> fields = message.fields();
         Map<String, byte[]> byName = new LinkedHashMap<>();
         for (int i = 0; i < fields.size(); i += 2) {

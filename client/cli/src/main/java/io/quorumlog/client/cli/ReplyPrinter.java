@@ -98,6 +98,10 @@ final class ReplyPrinter {
     }
 
     void message(Message message) {
+        message(message.id().toString(), message);
+    }
+
+    private void message(String head, Message message) {
         List<byte[]> fields = message.fields();
         if (isJson()) {
             out.bytes(JsonLine.message(message));
@@ -106,7 +110,7 @@ final class ReplyPrinter {
                 out.text(i == 1 ? "" : "\t").bytes(fields.get(i));
             }
         } else {
-            out.text(message.id().toString());
+            out.text(head);
             for (int i = 0; i < fields.size(); i++) {
                 out.text(!forPerson ? "\t" : i % 2 == 0 ? "  " : "=");
                 if (i % 2 == 0) {
@@ -179,6 +183,18 @@ final class ReplyPrinter {
         } else {
             out.line(tabbed(name, consumer.pending(), consumer.idleMs()));
         }
+    }
+
+    /** The message is null if it was deleted. */
+    void pending(GroupReader.Pending pending, Message message) {
+        if (isJson()) {
+            out.bytes(JsonLine.pending(pending, message)).endLine();
+            return;
+        }
+        String head = forPerson
+                ? inWords(pending) + (message == null ? " (deleted)" : "")
+                : tabbed(pending.id(), escaped(pending.consumer()), pending.idleMs(), pending.deliveries());
+        message(head, message == null ? new Message(pending.id(), List.of()) : message);
     }
 
     /** Either form of the reply to XPENDING. */

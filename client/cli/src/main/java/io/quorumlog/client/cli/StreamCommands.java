@@ -127,7 +127,7 @@ final class StreamCommands {
         }
     }
 
-    private static long takeCount(List<String> words) {
+    static long takeCount(List<String> words) {
         int at = words.size() - 2;
         if (at < 0 || !words.get(at).equalsIgnoreCase("count")) {
             return Long.MAX_VALUE;

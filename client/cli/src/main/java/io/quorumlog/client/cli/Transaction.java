@@ -1,12 +1,15 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the appends between multi and exec. Nothing is sent before exec, and nothing after an error. */
+/** Collects the commands between multi and exec. Nothing is sent before exec, and nothing after an error. */
 final class Transaction {
     private final List<byte[]> payloads = new ArrayList<>();
+    private final List<byte[][]> commands = new ArrayList<>();
     private long bytes;
     private Long last; // the condition, or null
     private boolean aborted;
@@ -17,14 +20,29 @@ final class Transaction {
             throw new CommandRunner.CommandFailure("all conditions of a batch refer to the log before it, so " + last
                     + " and " + condition + " can't both hold");
         }
-        bytes += payload.length;
-        if (payloads.size() == QuorumLogClient.MAX_BATCH_ENTRIES
-                || !payloads.isEmpty() && bytes > QuorumLogClient.MAX_BATCH_BYTES) {
+        queue(
+                condition == null
+                        ? StreamReplies.words("APPEND", payload)
+                        : StreamReplies.words("APPENDIF", condition, payload),
+                payload.length);
+        last = condition == null ? last : condition;
+        payloads.add(payload);
+    }
+
+    void add(List<byte[]> streamCommand) {
+        queue(
+                streamCommand.toArray(new byte[0][]),
+                streamCommand.stream().mapToLong(word -> word.length).sum());
+    }
+
+    private void queue(byte[][] command, long length) {
+        bytes += length;
+        if (commands.size() == QuorumLogClient.MAX_BATCH_ENTRIES
+                || (!commands.isEmpty() && bytes > QuorumLogClient.MAX_BATCH_BYTES)) {
             throw new CommandRunner.CommandFailure("a batch holds at most " + QuorumLogClient.MAX_BATCH_ENTRIES
                     + " entries and " + QuorumLogClient.MAX_BATCH_BYTES + " bytes");
         }
-        last = condition == null ? last : condition;
-        payloads.add(payload);
+        commands.add(command);
     }
 
     void abort() {
@@ -32,14 +50,26 @@ final class Transaction {
     }
 
     /**
-     * Appends the batch, and returns its indexes.
+     * Runs the commands, and prints a line for each.
      *
      * @param lastNumber a named writer's sequence number for the last entry; 0 if the writer has no name.
      */
-    List<Long> exec(QuorumLogClient client, long lastNumber) {
+    void exec(QuorumLogClient client, long lastNumber, ReplyPrinter printer) {
         if (aborted) {
             throw new CommandRunner.CommandFailure("the batch was discarded because of an earlier error");
         }
+        if (commands.size() == payloads.size()) {
+            append(client, lastNumber).forEach(printer::index);
+            return;
+        }
+        Reply reply = StreamWrites.checked(List.of(StreamReplies.words("exec")), client.transaction(commands));
+        printer.reply(reply);
+        if (StreamReplies.array(reply, 0).stream().anyMatch(Reply.Failure.class::isInstance)) {
+            throw new CommandRunner.CommandFailure("a command of the transaction failed, and the others took effect");
+        }
+    }
+
+    private List<Long> append(QuorumLogClient client, long lastNumber) {
         if (payloads.isEmpty()) {
             return List.of();
         }

@@ -36,6 +36,23 @@ public final class GroupReader {
         }
     }
 
+    /** A delivery policy. 0 turns a part off. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, byte @Nullable [] deadLetters) {
+        /** Reads the reply to XINFO CONFIG. A node that does not know that command has no policies. */
+        public static Policy of(Reply reply) {
+            if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown")) {
+                return new Policy(0, 0, 0, null);
+            }
+            List<Reply> map = array(reply, 0);
+            return new Policy(
+                    number(value(map, "redeliver")),
+                    number(value(map, "backoff")),
+                    number(value(map, "maxdeliver")),
+                    value(map, "deadletter") instanceof Reply.Bulk name ? name.bytes() : null);
+        }
+    }
+
     public GroupReader(QuorumLogClient client, byte[] stream) {
         this.client = client;
         this.stream = stream;
@@ -44,9 +61,11 @@ public final class GroupReader {
     /** In the order of their names. Null if the stream does not exist. */
     public @Nullable List<Group> groups() {
         Reply reply = client.command(word("XINFO"), word("GROUPS"), stream);
-        if (StreamReplies.isNoStream(reply)) {
-            return null;
-        }
+        return StreamReplies.isNoStream(reply) ? null : groupsOf(reply);
+    }
+
+    /** Reads the reply to XINFO GROUPS. */
+    public static List<Group> groupsOf(Reply reply) {
         return array(reply, 0).stream()
                 .map(group -> array(group, 0))
                 .map(map -> new Group(
@@ -79,5 +98,17 @@ public final class GroupReader {
             return null;
         }
         return Pending.of(array(reply, 1).get(0));
+    }
+
+    public Policy policy(byte[] group) {
+        return Policy.of(client.command(StreamReplies.words("XINFO", "CONFIG", stream, group)));
+    }
+
+    /** In the order of their IDs. */
+    public List<Pending> pendingAfter(byte[] group, MessageId after, long count) {
+        return array(client.command(StreamReplies.words("XPENDING", stream, group, "(" + after, "+", count)), 0)
+                .stream()
+                .map(Pending::of)
+                .toList();
     }
 }

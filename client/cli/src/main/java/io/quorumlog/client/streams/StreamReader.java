@@ -111,4 +111,11 @@ public final class StreamReader {
                 .ifPresent(largest -> pageLength = (int) Math.min(LONGEST_PAGE, 1 + PAGE_BYTES / (largest + 1)));
         return page;
     }
+
+    /** Null if the stream does not have it. */
+    public @Nullable Message message(MessageId id) {
+        return page("XRANGE", id.toString(), id.toString(), 1).stream()
+                .findFirst()
+                .orElse(null);
+    }
 }

@@ -2,6 +2,7 @@ package io.quorumlog.client.streams;
 
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Takes replies apart. Each method throws a {@link StreamException} for an error or an unexpected reply. */
@@ -62,7 +63,7 @@ public final class StreamReplies {
         return id;
     }
 
-    static List<Message> messages(Reply reply) {
+    public static List<Message> messages(Reply reply) {
         return array(reply, 0).stream()
                 .map(message -> array(message, 2))
                 .map(parts -> Message.of(parts.get(0), parts.get(1)))
@@ -81,5 +82,12 @@ public final class StreamReplies {
 
     static StreamException unexpected(String expected) {
         return new StreamException("unexpected reply from a node: expected " + expected);
+    }
+
+    /** A request. Whatever is not a byte array is sent as text. */
+    public static byte[][] words(Object... parts) {
+        return Arrays.stream(parts)
+                .map(part -> part instanceof byte[] bytes ? bytes : StreamNames.word(part.toString()))
+                .toArray(byte[][]::new);
     }
 }

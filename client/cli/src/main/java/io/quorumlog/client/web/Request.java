@@ -2,11 +2,13 @@ package io.quorumlog.client.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.quorumlog.client.json.JsonText;
+import io.quorumlog.client.streams.MessageId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,30 @@ final class Request implements AutoCloseable {
     /** A parameter's text, empty if it is not there. */
     String text(String name) {
         return parameters.getOrDefault(name, "");
+    }
+
+    /** A required parameter in Base64. */
+    byte[] name(String parameter) throws Refusal {
+        if (!has(parameter)) {
+            throw new Refusal(400, parameter + "=: is missing");
+        }
+        return decode(text(parameter));
+    }
+
+    static byte[] decode(String base64) throws Refusal {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(400, "names and fields must be in Base64");
+        }
+    }
+
+    MessageId id(String parameter) throws Refusal {
+        MessageId id = MessageId.parse(text(parameter));
+        if (id == null) {
+            throw new Refusal(400, parameter + "=: must be a message ID");
+        }
+        return id;
     }
 
     /** A parameter that is a whole number. */

@@ -77,6 +77,9 @@ final class Routes {
             case "GET /streams" -> streamPages.streams(request);
             case "GET /groups" -> streamPages.groups(request);
             case "GET /messages" -> streamPages.messages(request);
+            case "GET /group" -> streamPages.group(request);
+            case "POST /add", "POST /acknowledge", "POST /claim", "POST /seek", "POST /requeue" ->
+                StreamEdits.serve(request, client.get());
             case "POST /append" -> append(request);
             case "POST /transfer" -> {
                 client.get().transfer((int) request.number("to", 1, MOST_MEMBERS));

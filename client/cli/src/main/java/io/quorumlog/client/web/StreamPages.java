@@ -1,6 +1,5 @@
 package io.quorumlog.client.web;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.json.JsonText;
@@ -8,199 +7,189 @@ import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamException;
-import io.quorumlog.client.streams.StreamInfo;
-import io.quorumlog.client.streams.StreamNames;
 import io.quorumlog.client.streams.StreamReader;
-import io.quorumlog.client.streams.StreamReplies;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Serves pages of streams, and of a stream's groups and messages. The work and the size of each page are bounded. */
+/** Serves pages of streams, groups and messages. */
 @NullMarked
 final class StreamPages {
-    /** Streams, groups or messages per page. */
-    static final int LENGTH = 10;
+    /** Rows per page. */
+    static final int LENGTH = 20;
 
-    /** Enough to search 100,000 names of 64 bytes. A longer search continues on the next page. */
-    static final int MOST_SCANS = 500;
+    /** A longer search continues in the next request. */
+    private static final long SEARCH_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int MOST_FIELDS = 32;
-    private static final int HEAD_BYTES = 512;
+    private static final int SEARCH_STEP = 240;
 
     private final Supplier<QuorumLogClient> client;
+    private final LagHistory history = new LagHistory();
+    private final StreamSurvey survey;
 
     StreamPages(Supplier<QuorumLogClient> client) {
         this.client = client;
+        survey = new StreamSurvey(client, history);
     }
 
-    /** The streams from {@code cursor} on whose names contain {@code text}. */
+    private static <T> List<T> page(List<T> all, ToLongFunction<T> descending, long offset) {
+        return all.stream()
+                .map(item -> Map.entry(-descending.applyAsLong(item), item))
+                .sorted(Map.Entry.comparingByKey())
+                .skip(offset)
+                .limit(LENGTH)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static Predicate<byte[]> containing(String text) {
+        String wanted = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return bytes -> wanted.isEmpty() || new String(bytes, StandardCharsets.ISO_8859_1).contains(wanted);
+    }
+
+    /** The streams whose names contain {@code text}, and the groups in trouble. */
     void streams(Request request) throws IOException, Refusal {
-        String cursor = Long.toString(request.number("cursor", 0, Long.MAX_VALUE, 0));
-        String pattern = "*" + request.text("text").replaceAll("[*?\\[\\]\\\\]", "\\\\$0") + "*";
+        long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
+        Predicate<byte[]> filter = containing(request.text("text"));
+        ToLongFunction<StreamSurvey.Row> order = switch (request.text("sort")) {
+            case "", "lag" -> StreamSurvey.Row::lag;
+            case "pending" -> StreamSurvey.Row::pending;
+            case "age" -> StreamSurvey.Row::ageMs;
+            case "length" -> row -> row.length;
+            case "name" -> unused -> 0;
+            default -> throw new Refusal(400, "sort=: must be lag, pending, age, length or name");
+        };
         answer(request, json -> {
-            QuorumLogClient log = client.get();
-            StreamNames page = names(log, cursor, pattern.getBytes(StandardCharsets.UTF_8));
-            json.writeNumberField("total", StreamReplies.number(log.command("DBSIZE")));
-            json.writeStringField("next", page.isLast() ? null : page.next());
-            json.writeArrayFieldStart("streams");
-            for (byte[] name : page.names()) {
-                StreamInfo info = new StreamReader(log, name).info();
-                if (info != null) {
-                    json.writeStartObject();
-                    json.writeFieldName("name");
-                    head(json, name);
-                    json.writeNumberField("length", info.length());
-                    json.writeStringField("lastId", info.lastId().toString());
-                    writeLargestLag(json, new GroupReader(log, name));
-                    json.writeEndObject();
-                }
-            }
-            json.writeEndArray();
+            StreamSurvey.Result all = survey.advance();
+            List<StreamSurvey.Row> matching =
+                    all.streams().stream().filter(row -> filter.test(row.name)).toList();
+            json.writeNumberField("total", matching.size());
+            json.writeBooleanField("isComplete", all.isComplete());
+            json.writeNumberField("staleMs", System.currentTimeMillis() - all.atMs());
+            StreamJson.objects(json, "streams", page(matching, order, offset), row -> {
+                StreamJson.name(json, "name", row.name);
+                json.writeNumberField("length", row.length);
+                json.writeNumberField("groups", row.groups.size());
+                json.writeNumberField("lag", row.lag());
+                json.writeNumberField("pending", row.pending());
+                json.writeNumberField("ageMs", row.ageMs());
+            });
+            json.writeNumberField("totalInTrouble", all.inTrouble().size());
+            StreamJson.objects(
+                    json, "inTrouble", all.inTrouble().stream().limit(LENGTH).toList(), state -> state.write(json));
         });
     }
 
-    private static void writeLargestLag(JsonGenerator json, GroupReader reader) throws IOException {
-        List<GroupReader.Group> groups;
-        try {
-            groups = groupsOf(reader);
-        } catch (StreamException e) {
-            return; // A stream with too many groups for one reply must not hide the list. Choosing it shows the error.
-        }
-        if (!groups.isEmpty()) {
-            json.writeNumberField(
-                    "lag",
-                    groups.stream().mapToLong(GroupReader.Group::lag).max().orElseThrow());
-        }
+    private List<GroupState> groupsOf(byte[] stream) {
+        List<GroupReader.Group> groups = new GroupReader(client.get(), stream).groups();
+        return groups == null
+                ? List.of()
+                : groups.stream().map(group -> new GroupState(stream, group)).toList();
     }
 
-    private static List<GroupReader.Group> groupsOf(GroupReader reader) {
-        return Objects.requireNonNullElse(reader.groups(), List.of());
-    }
-
-    /** The groups of {@code stream} with the largest backlog. They are sorted by name, so that rows stay in place. */
+    /** The groups of {@code stream}, by their backlog. */
     void groups(Request request) throws IOException, Refusal {
-        byte[] name = name(request.text("stream"));
+        byte[] stream = request.name("stream");
+        long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
         answer(request, json -> {
-            GroupReader reader = new GroupReader(client.get(), name);
-            List<GroupReader.Group> all = groupsOf(reader);
-            List<GroupReader.Group> shown = all.stream()
-                    .sorted(Comparator.comparingLong(group -> -(group.lag() + group.pending())))
-                    .limit(LENGTH)
-                    .sorted(Comparator.comparing(GroupReader.Group::name, Arrays::compareUnsigned))
-                    .toList();
+            List<GroupState> all = groupsOf(stream);
+            List<GroupState> shown = page(all, state -> state.group.lag() + state.group.pending(), offset);
+            StreamSurvey.examine(client.get(), shown);
+            shown.forEach(history::record);
             json.writeNumberField("total", all.size());
-            json.writeArrayFieldStart("groups");
-            for (GroupReader.Group group : shown) {
-                write(json, group, reader.oldestPending(group));
-            }
-            json.writeEndArray();
+            StreamJson.objects(json, "groups", shown, state -> state.write(json));
         });
     }
 
-    private static void write(JsonGenerator json, GroupReader.Group group, GroupReader.@Nullable Pending oldest)
-            throws IOException {
-        json.writeStartObject();
-        json.writeFieldName("name");
-        head(json, group.name());
-        json.writeNumberField("consumers", group.consumers());
-        json.writeNumberField("pending", group.pending());
-        json.writeNumberField("lag", group.lag());
-        if (oldest != null) {
-            json.writeObjectFieldStart("oldest");
-            json.writeStringField("id", oldest.id().toString());
-            json.writeFieldName("consumer");
-            head(json, oldest.consumer());
-            json.writeNumberField("idleMs", oldest.idleMs());
-            json.writeNumberField("deliveries", oldest.deliveries());
-            json.writeEndObject();
-        }
-        json.writeEndObject();
-    }
-
-    /** Takes longer steps while few names match. A step with too many matches is repeated, because it has only one cursor. */
-    private static StreamNames names(QuorumLogClient log, String cursor, byte[] pattern) {
-        List<byte[]> names = new ArrayList<>();
-        String next = cursor;
-        int step = LENGTH;
-        for (int scans = 0; scans < MOST_SCANS && names.size() < LENGTH; scans++) {
-            int room = LENGTH - names.size();
-            StreamNames found = StreamNames.scan(log, next, pattern, step);
-            if (found.names().size() > room && step > room) {
-                step = Math.max(room, step / 4);
-                continue;
-            }
-            names.addAll(found.names());
-            next = found.next();
-            if (found.isLast()) {
-                break;
-            }
-            step = Math.min(StreamNames.MAX_COUNT, 2 * step);
-        }
-        names.sort(Arrays::compareUnsigned);
-        return new StreamNames(names, next);
-    }
-
-    /** The newest messages of {@code stream}, which is in Base64, or those below the ID {@code before}. */
-    void messages(Request request) throws IOException, Refusal {
-        byte[] name = name(request.text("stream"));
-        MessageId before = MessageId.parse(request.text("before"));
-        if (request.has("before") && before == null) {
-            throw new Refusal(400, "before=: must be a message ID");
-        }
+    /** One group, with its consumers from {@code offset} and its pending messages after the ID {@code after}. */
+    void group(Request request) throws IOException, Refusal {
+        byte[] stream = request.name("stream");
+        byte[] name = request.name("group");
+        long offset = request.number("offset", 0, Integer.MAX_VALUE, 0);
+        MessageId after = request.has("after") ? request.id("after") : MessageId.ZERO;
         answer(request, json -> {
-            int[] found = {0};
-            json.writeArrayFieldStart("messages");
-            String end = before == null ? "+" : before.previous().toString();
-            new StreamReader(client.get(), name).backward(end, "-", LENGTH + 1, message -> {
-                if (++found[0] <= LENGTH) {
-                    write(json, message);
+            GroupState state = groupsOf(stream).stream()
+                    .filter(found -> Arrays.equals(found.group.name(), name))
+                    .findFirst()
+                    .orElseThrow(() -> new StreamException("there is no such group"));
+            StreamSurvey.examine(client.get(), List.of(state));
+            state.write(json);
+            StreamJson.objects(json, "history", history.record(state), sample -> {
+                json.writeNumberField("at", sample.atMs());
+                json.writeNumberField("lag", sample.lag());
+                json.writeNumberField("pending", sample.pending());
+            });
+            GroupReader reader = new GroupReader(client.get(), stream);
+            StreamJson.objects(
+                    json, "members", page(reader.consumers(name), GroupReader.Consumer::pending, offset), consumer -> {
+                        StreamJson.name(json, "name", consumer.name());
+                        json.writeNumberField("pending", consumer.pending());
+                        json.writeNumberField("idleMs", consumer.idleMs());
+                    });
+            List<GroupReader.Pending> deliveries = reader.pendingAfter(name, after, LENGTH + 1);
+            json.writeBooleanField("hasMore", deliveries.size() > LENGTH);
+            StreamJson.objects(
+                    json, "deliveries", deliveries.stream().limit(LENGTH).toList(), pending -> {
+                        StreamJson.pending(json, pending);
+                        Message message = new StreamReader(client.get(), stream).message(pending.id());
+                        if (message != null) {
+                            json.writeObjectFieldStart("message");
+                            StreamJson.message(json, message);
+                            json.writeEndObject();
+                        }
+                    });
+        });
+    }
+
+    /** Messages from the ID {@code from} on; otherwise, newest first, those up to {@code to} that contain {@code text}. */
+    void messages(Request request) throws IOException, Refusal {
+        byte[] name = request.name("stream");
+        boolean isForward = request.has("from");
+        String start = isForward
+                ? request.id("from").toString()
+                : request.has("to") ? request.id("to").toString() : "+";
+        answer(request, json -> {
+            StreamReader stream = new StreamReader(client.get(), name);
+            List<Message> found = new ArrayList<>();
+            String next = null;
+            if (isForward) {
+                stream.forward(start, "+", LENGTH + 1, found::add);
+            } else {
+                next = search(stream, start, request.text("text"), found);
+            }
+            json.writeStringField(
+                    "next", found.size() > LENGTH ? found.remove(LENGTH).id().toString() : next);
+            StreamJson.objects(json, "messages", found, message -> StreamJson.message(json, message));
+        });
+    }
+
+    /** Returns the ID at which to continue; null at the stream's start. */
+    private static @Nullable String search(StreamReader stream, String end, String text, List<Message> found) {
+        Predicate<byte[]> filter = containing(text);
+        long beganNs = System.nanoTime();
+        String[] next = {end};
+        do {
+            String before = next[0];
+            stream.backward(before, "-", text.isEmpty() ? LENGTH + 1 : SEARCH_STEP, message -> {
+                next[0] = message.id().previous().toString();
+                if (found.size() <= LENGTH && message.fields().stream().anyMatch(filter)) {
+                    found.add(message);
                 }
             });
-            json.writeEndArray();
-            json.writeBooleanField("hasOlder", found[0] > LENGTH);
-        });
-    }
-
-    private static byte[] name(String base64) throws Refusal {
-        try {
-            return Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
-            throw new Refusal(400, "stream=: must be a name in Base64");
-        }
-    }
-
-    private static void write(JsonGenerator json, Message message) {
-        List<byte[]> fields = message.fields();
-        try {
-            json.writeStartObject();
-            json.writeStringField("id", message.id().toString());
-            json.writeNumberField("moreFields", Math.max(0, fields.size() / 2 - MOST_FIELDS));
-            json.writeArrayFieldStart("fields");
-            for (byte[] word : fields.subList(0, Math.min(fields.size(), 2 * MOST_FIELDS))) {
-                head(json, word);
+            if (next[0].equals(before)) {
+                return null;
             }
-            json.writeEndArray();
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException("written to memory", e);
-        }
-    }
-
-    private static void head(JsonGenerator json, byte[] bytes) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("bytes", bytes.length);
-        json.writeBinaryField("payload", Arrays.copyOf(bytes, Math.min(bytes.length, HEAD_BYTES)));
-        json.writeEndObject();
+        } while (found.size() <= LENGTH && System.nanoTime() - beganNs < SEARCH_NS);
+        return next[0];
     }
 
     /** The page polls, so a cluster without a leader or without streams is a state to show, not a failed request. */

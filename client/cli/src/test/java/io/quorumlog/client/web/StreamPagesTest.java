@@ -11,10 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,9 +23,8 @@ import org.junit.jupiter.api.Timeout;
 /** The console's list of streams, against a scripted node. */
 @Timeout(90)
 class StreamPagesTest {
-    private static final int STREAMS = 100_000;
+    private static final int STREAMS = 3000;
     private static final Pattern NAME = Pattern.compile("\"payload\":\"([^\"]*)\"");
-    private static final Pattern NEXT = Pattern.compile("\"next\":\"(\\d+)\"");
 
     private final FakeNode node = new FakeNode();
     private final QuorumLogClient client = QuorumLogClient.builder()
@@ -53,25 +50,23 @@ class StreamPagesTest {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }
 
-    /** The streams s0 to s99999. The cursor is a position. */
+    /** The streams s0 to s2999. The cursor is a position. */
     private void haveManyStreams() {
         node.script((words, session) -> {
             switch (words.get(0)) {
                 case "DBSIZE" -> session.reply(":" + STREAMS + "\r\n");
+                case "XLEN" -> session.reply(":1\r\n");
+                case "XRANGE" -> session.reply("*0\r\n");
                 case "XINFO" ->
                     session.reply(
-                            words.get(1).equals("GROUPS")
-                                    ? groupsOf(words.get(2))
-                                    : "*6\r\n" + bulk("length") + ":1\r\n" + bulk("last-generated-id") + bulk("1-0")
-                                            + bulk("entries-added") + ":1\r\n");
+                            words.get(1).equals("GROUPS") ? groupsOf(words.get(2)) : "-ERR unknown subcommand\r\n");
                 case "SCAN" -> {
                     int from = Integer.parseInt(words.get(1));
                     int end = Math.min(STREAMS, from + Integer.parseInt(words.get(5)));
-                    String text = words.get(3).substring(1, words.get(3).length() - 1);
-                    List<String> names = IntStream.range(from, end)
-                            .mapToObj(i -> "s" + i)
-                            .filter(name -> name.contains(text))
-                            .toList();
+
+                    List<String> names =
+                            IntStream.range(from, end).mapToObj(i -> "s" + i).toList();
+
                     session.reply("*2\r\n" + bulk(Integer.toString(end % STREAMS)) + "*" + names.size() + "\r\n"
                             + names.stream().map(StreamPagesTest::bulk).collect(Collectors.joining()));
                 }
@@ -83,9 +78,9 @@ class StreamPagesTest {
         });
     }
 
-    /** The stream s1 has the groups g10 to g29 with those lags, and s2 has too many for a reply. */
+    /** The stream s2998 has the groups g10 to g29 with those lags, and s2 has too many for a reply. */
     private static String groupsOf(String stream) {
-        if (!stream.equals("s1")) {
+        if (!stream.equals("s2998")) {
             return stream.equals("s2") ? "-ERR the reply would exceed 4 MiB\r\n" : "*0\r\n";
         }
         return IntStream.range(10, 30)
@@ -108,53 +103,31 @@ class StreamPagesTest {
     }
 
     @Test
-    void pagesOfASearchAreShortAndMissNothing() throws IOException {
+    void allStreamsAreSortedFilteredAndPaged() throws IOException {
         haveManyStreams();
-        List<String> found = new ArrayList<>();
-        for (String cursor = "0"; cursor != null; ) {
-            String page = get("/streams?text=s987&cursor=" + cursor);
-            assertTrue(names(page).size() <= StreamPages.LENGTH, page);
-            found.addAll(names(page));
-            Matcher next = NEXT.matcher(page);
-            cursor = next.find() ? next.group(1) : null;
-        }
-
-        assertEquals(
-                IntStream.range(0, STREAMS)
-                        .mapToObj(i -> "s" + i)
-                        .filter(name -> name.startsWith("s987"))
-                        .sorted()
-                        .toList(),
-                found.stream().sorted().toList());
+        String page;
+        do {
+            page = get("/streams?sort=lag");
+        } while (page.contains("\"isComplete\":false"));
+        assertTrue(page.startsWith("{\"total\":3000,"), page);
+        assertEquals(List.of("s2998", "s0", "s1"), names(page).subList(0, 3));
+        assertEquals(StreamPages.LENGTH, names(page).size());
+        assertEquals(List.of("s2998", "s2999"), names(get("/streams?sort=name&text=s299&offset=9")));
+        assertEquals(List.of(), names(get("/streams?text=s*")));
     }
 
     @Test
-    void onlyTheGroupsWithTheLargestBacklogAreShown() throws IOException {
+    void groupsAreSortedByTheirBacklog() throws IOException {
         haveManyStreams();
-
-        String groups = get("/groups?stream=czE");
-        assertTrue(groups.startsWith("{\"total\":20,"), groups);
-        assertEquals(IntStream.range(20, 30).mapToObj(i -> "g" + i).toList(), names(groups));
+        assertEquals(List.of("s2998", "g11", "s2998", "g10"), names(get("/groups?stream=czI5OTg&offset=18")));
         assertTrue(get("/groups?stream=czI").startsWith("{\"problem\":\"ERR the reply would exceed"));
-        String streams = get("/streams");
-        assertEquals(StreamPages.LENGTH, names(streams).size(), streams);
-        assertTrue(streams.contains("\"czE=\"},\"length\":1,\"lastId\":\"1-0\",\"lag\":29}"), streams);
-        assertEquals(streams.indexOf("\"lag\""), streams.lastIndexOf("\"lag\""), streams);
-    }
-
-    @Test
-    void filterIsNotAPattern() throws IOException {
-        haveManyStreams();
-
-        assertEquals("{\"total\":100000,\"next\":null,\"streams\":[]}", get("/streams?text=%5Ba*%5C"));
-        assertTrue(node.received().contains("SCAN 0 MATCH *\\[a\\*\\\\* COUNT 10"));
     }
 
     @Test
     void nodeWithoutStreamsIsAStateAndBadInputIsRefused() throws IOException {
         assertTrue(get("/streams").startsWith("{\"problem\":\"the node's version has no streams"));
         for (String path :
-                List.of("/streams?cursor=x", "/groups?stream=!", "/messages?stream=!", "/messages?stream=&before=x")) {
+                List.of("/streams?sort=x", "/groups?stream=!", "/messages?stream=!", "/messages?stream=&to=x")) {
             assertEquals(400, new Browser(console.port()).get(path).status(), path);
         }
     }

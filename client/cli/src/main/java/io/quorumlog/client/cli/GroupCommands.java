@@ -1,0 +1,93 @@
+package io.quorumlog.client.cli;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReader;
+import io.quorumlog.codec.text.TimeText;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The commands with which an operator finds and frees a group's stuck messages. */
+@NullMarked
+final class GroupCommands {
+    private static final int PAGE = 1000;
+
+    private final QuorumLogClient client;
+    private final ReplyPrinter printer;
+    private final byte[] stream;
+
+    GroupCommands(QuorumLogClient client, ReplyPrinter printer, byte[] stream) {
+        this.client = client;
+        this.printer = printer;
+        this.stream = stream;
+    }
+
+    void pending(byte[] group, long count) {
+        StreamReader messages = new StreamReader(client, stream);
+        MessageId after = MessageId.ZERO;
+        for (long left = count; left > 0; ) {
+            List<GroupReader.Pending> page =
+                    new GroupReader(client, stream).pendingAfter(group, after, Math.min(left, PAGE));
+            for (GroupReader.Pending pending : page) {
+                printer.pending(pending, messages.message(pending.id()));
+                after = pending.id();
+            }
+            left = page.size() < PAGE ? 0 : left - PAGE;
+        }
+        if (after.equals(MessageId.ZERO)) {
+            printer.none("pending messages");
+        }
+    }
+
+    void seek(byte[] group, String position) {
+        Instant time = TimeText.parse(position, Instant.now());
+        MessageId first = time != null
+                ? new MessageId(Math.max(0, time.toEpochMilli()), 0)
+                : position.equals("$") ? new MessageId(-1, -1) : MessageId.parse(position);
+        if (first == null) {
+            throw new StreamException("'" + position + "': expected an ID, $, " + TimeText.EXPECTED);
+        }
+        printer.line((printer.isForPerson() ? "the group continues after " : "")
+                + new StreamActions(client).seek(stream, group, first));
+    }
+
+    /** Without IDs, it takes all that exist at the start, and reports at the end if it has left any. */
+    void requeue(List<String> ids, ErrorLines errors) {
+        StreamActions actions = new StreamActions(client);
+        for (MessageId id : ids.stream().map(GroupCommands::id).toList()) {
+            printer.line(id + "\t" + actions.requeue(stream, id));
+        }
+        if (!ids.isEmpty()) {
+            return;
+        }
+        StreamReader letters = new StreamReader(client, stream);
+        if (letters.info() == null) {
+            throw new StreamException("there is no stream '" + ReplyPrinter.escaped(stream) + "'; try streams");
+        }
+        long[] left = {0};
+        letters.forward("-", "+", Long.MAX_VALUE, letter -> {
+            try {
+                printer.line(letter.id() + "\t" + actions.requeue(stream, letter));
+            } catch (StreamException e) {
+                if (left[0]++ == 0) {
+                    errors.line(e.getMessage());
+                }
+            }
+        });
+        if (left[0] > 0) {
+            throw new StreamException("messages that were not requeued: " + left[0]);
+        }
+    }
+
+    private static MessageId id(String text) {
+        MessageId id = MessageId.parse(text);
+        if (id == null) {
+            throw new StreamException("'" + text + "' is not a message ID");
+        }
+        return id;
+    }
+}

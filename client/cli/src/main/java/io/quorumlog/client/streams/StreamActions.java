@@ -1,0 +1,94 @@
+package io.quorumlog.client.streams;
+
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.codec.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The changes that an operator makes, in the CLI or the console. Each throws a {@link StreamException} if it is refused. */
+public final class StreamActions {
+    private static final List<String> ADDED_FIELDS =
+            List.of("dead-letter-stream", "dead-letter-id", "dead-letter-group", "dead-letter-deliveries");
+
+    private final QuorumLogClient client;
+
+    public StreamActions(QuorumLogClient client) {
+        this.client = client;
+    }
+
+    /** Sends a command at most once. */
+    public Reply change(Object... command) {
+        Reply reply = client.commandsOnce(List.<byte[][]>of(words(command))).get(0);
+        if (reply instanceof Reply.Failure failure && failure.code().equals("UNCERTAIN")) {
+            throw new StreamException(
+                    failure.text() + "; the stream may or may not have changed: check before you retry");
+        }
+        return StreamReplies.checked(reply);
+    }
+
+    /** Makes a group continue at an ID, or at the end if that is earlier, so that it skips no future message. Returns its last delivered ID. */
+    public MessageId seek(byte[] stream, byte[] group, MessageId first) {
+        StreamInfo info = new StreamReader(client, stream).info();
+        MessageId last = info != null && first.isAfter(info.lastId()) ? info.lastId() : first.previous();
+        change("XGROUP", "SETID", stream, group, last);
+        return last;
+    }
+
+    public static boolean isDeadLetter(Message message) {
+        int at = message.fields().size() - 2 * ADDED_FIELDS.size();
+        return at > 0
+                && IntStream.range(0, ADDED_FIELDS.size())
+                        .allMatch(i ->
+                                Arrays.equals(message.fields().get(at + 2 * i), StreamNames.word(ADDED_FIELDS.get(i))));
+    }
+
+    public MessageId requeue(byte[] deadLetters, MessageId id) {
+        Message letter = new StreamReader(client, deadLetters).message(id);
+        if (letter == null) {
+            throw new StreamException("there is no message " + id);
+        }
+        return requeue(deadLetters, letter);
+    }
+
+    /** Returns a dead letter to its group, and only then deletes it. Returns its ID in the original stream. */
+    public MessageId requeue(byte[] deadLetters, Message letter) {
+        List<byte[]> all = letter.fields();
+        int at = all.size() - 2 * ADDED_FIELDS.size();
+        MessageId id =
+                isDeadLetter(letter) ? MessageId.parse(new String(all.get(at + 3), StandardCharsets.UTF_8)) : null;
+        if (id == null) {
+            throw new StreamException("message " + letter.id() + " is not a dead letter");
+        }
+        byte[] stream = all.get(at + 1);
+        byte[] group = all.get(at + 5);
+        List<GroupReader.Group> groups = new GroupReader(client, stream).groups();
+        if (groups == null || groups.stream().noneMatch(found -> Arrays.equals(found.name(), group))) {
+            throw new StreamException("the group of dead letter " + letter.id() + " no longer exists");
+        }
+        // A copy is safer from trimming, but every group gets it.
+        if (groups.size() == 1 || !redeliver(stream, group, new Message(id, all.subList(0, at)))) {
+            List<Object> add = new ArrayList<>(
+                    List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", letter.id() + "/" + id, "*"));
+            add.addAll(all.subList(0, at));
+            id = StreamReplies.id(change(add.toArray()));
+        }
+        change("XDEL", deadLetters, letter.id());
+        return id;
+    }
+
+    private boolean redeliver(byte[] stream, byte[] group, Message original) {
+        Message stored = new StreamReader(client, stream).message(original.id());
+        return stored != null
+                && Arrays.deepEquals(
+                        stored.fields().toArray(), original.fields().toArray())
+                && new GroupReader(client, stream).policy(group).redeliverMs() > 0
+                && number(change("XNACK", stream, group, "FAIL", "IDS", 1, original.id(), "RETRYCOUNT", 0, "FORCE"))
+                        == 1;
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorumlog.client.web;
+
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.number;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamActions;
+import io.quorumlog.client.streams.StreamException;
+import io.quorumlog.client.streams.StreamReplies;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Serves the page's changes to streams. The nodes check the user's role. */
+@NullMarked
+final class StreamEdits {
+    private StreamEdits() {}
+
+    static void serve(Request request, QuorumLogClient client) throws IOException, Refusal {
+        try {
+            String outcome = run(request, new StreamActions(client));
+            request.answer(json -> json.writeStringField("text", outcome));
+        } catch (StreamException e) {
+            String text = String.valueOf(e.getMessage());
+            throw new Refusal(text.startsWith("UNCERTAIN") ? 504 : 502, text);
+        }
+    }
+
+    private static String run(Request request, StreamActions actions) throws IOException, Refusal {
+        byte[] stream = request.name("stream");
+        return switch (request.path()) {
+            case "/add" -> "Added as " + add(request, stream, actions) + ".";
+            case "/seek" -> {
+                actions.seek(stream, request.name("group"), request.id("id"));
+                yield "The group is reset.";
+            }
+            case "/requeue" -> "Requeued as " + actions.requeue(stream, request.id("id")) + ".";
+            case "/acknowledge" ->
+                ifPending(
+                        number(actions.change("XACK", stream, request.name("group"), request.id("id"))),
+                        "Acknowledged ",
+                        request);
+            case "/claim" ->
+                ifPending(
+                        array(
+                                        actions.change(
+                                                "XCLAIM",
+                                                stream,
+                                                request.name("group"),
+                                                request.name("consumer"),
+                                                0,
+                                                request.id("id"),
+                                                "JUSTID"),
+                                        0)
+                                .size(),
+                        "Claimed ",
+                        request);
+            default -> throw new IllegalArgumentException(request.path());
+        };
+    }
+
+    private static String ifPending(long changed, String verb, Request request) throws Refusal {
+        if (changed == 0) {
+            throw new Refusal(409, request.id("id") + " is no longer pending");
+        }
+        return verb + request.id("id") + ".";
+    }
+
+    /** The body has the names and values in Base64, separated by commas. */
+    private static MessageId add(Request request, byte[] stream, StreamActions actions) throws IOException, Refusal {
+        List<Object> command = new ArrayList<>(List.of("XADD", stream, "*"));
+        for (String word :
+                new String(request.body(QuorumLogClient.MAX_PAYLOAD_BYTES), StandardCharsets.US_ASCII).split(",", -1)) {
+            command.add(Request.decode(word));
+        }
+        return StreamReplies.id(actions.change(command.toArray()));
+    }
+}

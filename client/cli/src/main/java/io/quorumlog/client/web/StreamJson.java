@@ -1,0 +1,67 @@
+package io.quorumlog.client.web;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.Message;
+import io.quorumlog.client.streams.StreamActions;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Writes names and messages for the page. */
+@NullMarked
+final class StreamJson {
+    private static final int MAX_FIELDS = 256;
+    private static final int BYTES_PER_MESSAGE = 64 * 1024;
+    private static final int MIN_BYTES_PER_WORD = 256;
+
+    interface Element<T> {
+        void write(T item) throws IOException;
+    }
+
+    private StreamJson() {}
+
+    static <T> void objects(JsonGenerator json, String key, List<T> items, Element<T> element) throws IOException {
+        json.writeArrayFieldStart(key);
+        for (T item : items) {
+            json.writeStartObject();
+            element.write(item);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    static void name(JsonGenerator json, String key, byte[] name) throws IOException {
+        json.writeFieldName(key);
+        head(json, name, name.length);
+    }
+
+    static void pending(JsonGenerator json, GroupReader.Pending pending) throws IOException {
+        json.writeStringField("id", pending.id().toString());
+        name(json, "consumer", pending.consumer());
+        json.writeNumberField("idleMs", pending.idleMs());
+        json.writeNumberField("deliveries", pending.deliveries());
+    }
+
+    static void message(JsonGenerator json, Message message) throws IOException {
+        List<byte[]> fields = message.fields();
+        json.writeStringField("id", message.id().toString());
+        json.writeBooleanField("isDeadLetter", StreamActions.isDeadLetter(message));
+        json.writeNumberField("moreFields", Math.max(0, fields.size() / 2 - MAX_FIELDS));
+        json.writeArrayFieldStart("fields");
+        int room = BYTES_PER_MESSAGE;
+        for (byte[] word : fields.subList(0, Math.min(fields.size(), 2 * MAX_FIELDS))) {
+            head(json, word, Math.max(MIN_BYTES_PER_WORD, room));
+            room -= word.length;
+        }
+        json.writeEndArray();
+    }
+
+    private static void head(JsonGenerator json, byte[] bytes, int most) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("bytes", bytes.length);
+        json.writeBinaryField("payload", Arrays.copyOf(bytes, Math.min(bytes.length, most)));
+        json.writeEndObject();
+    }
+}

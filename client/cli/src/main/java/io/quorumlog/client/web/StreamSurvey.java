@@ -1,0 +1,184 @@
+package io.quorumlog.client.web;
+
+import static io.quorumlog.client.streams.StreamReplies.array;
+import static io.quorumlog.client.streams.StreamReplies.number;
+import static io.quorumlog.client.streams.StreamReplies.words;
+
+import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.streams.GroupReader;
+import io.quorumlog.client.streams.StreamNames;
+import io.quorumlog.client.streams.StreamReplies;
+import io.quorumlog.codec.resp.Reply;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Collects the figures of all streams and groups. It advances only while pages ask, and pauses longer the more streams there are. Thread-safe. */
+@NullMarked
+final class StreamSurvey {
+    private static final long SLICE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Few enough that the replies fit into memory if each has a large message. */
+    private static final int READS_AT_ONCE = 50;
+
+    /** A stream's figures. They do not change once it is in a {@link Result}. */
+    static final class Row {
+        final byte[] name;
+        long length;
+        List<GroupState> groups = List.of();
+
+        Row(byte[] name) {
+            this.name = name;
+        }
+
+        long lag() {
+            return groups.stream().mapToLong(state -> state.group.lag()).max().orElse(0);
+        }
+
+        long pending() {
+            return groups.stream().mapToLong(state -> state.group.pending()).sum();
+        }
+
+        long ageMs() {
+            return groups.stream().mapToLong(state -> state.ageMs).max().orElse(0);
+        }
+    }
+
+    /** The streams by name, and the groups in trouble by age. It is incomplete during the first pass. */
+    record Result(List<Row> streams, List<GroupState> inTrouble, boolean isComplete, long atMs) {}
+
+    private final Supplier<QuorumLogClient> client;
+    private final LagHistory history;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final TreeMap<byte[], Row> rows = new TreeMap<>(Arrays::compareUnsigned);
+    private volatile Result result = new Result(List.of(), List.of(), false, 0);
+    private String cursor = StreamNames.START;
+    private long startedMs;
+    private long workNs;
+    private long nextPassNs = System.nanoTime();
+
+    StreamSurvey(Supplier<QuorumLogClient> client, LagHistory history) {
+        this.client = client;
+        this.history = history;
+    }
+
+    Result advance() {
+        if (lock.tryLock()) {
+            try {
+                if (System.nanoTime() - nextPassNs >= 0) {
+                    runSlice(client.get());
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+        return result;
+    }
+
+    private void runSlice(QuorumLogClient log) {
+        StreamReplies.checked(log.command("DBSIZE")); // Waiting for a leader does not count as work.
+        long beganNs = System.nanoTime();
+        startedMs = rows.isEmpty() ? System.currentTimeMillis() : startedMs;
+        StreamNames page;
+        do {
+            page = StreamNames.scan(log, cursor, new byte[] {'*'}, StreamNames.MAX_COUNT);
+            List<Row> found = page.names().stream().map(Row::new).toList();
+            ask(
+                    log,
+                    found,
+                    StreamNames.MAX_COUNT,
+                    row -> words("XLEN", row.name),
+                    (row, reply) -> row.length = number(reply));
+            ask(
+                    log,
+                    found,
+                    StreamNames.MAX_COUNT,
+                    row -> words("XINFO", "GROUPS", row.name),
+                    (row, reply) -> row.groups = GroupReader.groupsOf(reply).stream()
+                            .map(group -> new GroupState(row.name, group))
+                            .toList());
+            examine(log, found.stream().flatMap(row -> row.groups.stream()).toList());
+            found.forEach(row -> rows.put(row.name, row));
+            cursor = page.next();
+        } while (!page.isLast() && System.nanoTime() - beganNs < SLICE_NS);
+        workNs += System.nanoTime() - beganNs;
+        if (page.isLast() || !result.isComplete()) {
+            publish(page.isLast());
+        }
+        if (page.isLast()) {
+            nextPassNs = System.nanoTime()
+                    + (rows.size() > StreamNames.MAX_COUNT ? 9 * workNs : Math.min(9 * workNs, SLICE_NS));
+            workNs = 0;
+            rows.clear();
+        }
+    }
+
+    private void publish(boolean isComplete) {
+        List<GroupState> groups = rows.values().stream()
+                .flatMap(row -> row.groups.stream())
+                .sorted(Comparator.comparingLong(state -> -state.ageMs))
+                .toList();
+        groups.stream().limit(isComplete ? LagHistory.MAX_GROUPS / 2 : 0).forEach(history::record);
+        result = new Result(
+                List.copyOf(rows.values()),
+                groups.stream().filter(state -> state.trouble() != null).toList(),
+                isComplete,
+                startedMs);
+    }
+
+    /** Adds what XINFO GROUPS does not say. */
+    static void examine(QuorumLogClient log, List<GroupState> groups) {
+        ask(
+                log,
+                groups,
+                StreamNames.MAX_COUNT,
+                state -> words("XINFO", "CONFIG", state.stream, state.group.name()),
+                (state, reply) -> state.policy = GroupReader.Policy.of(reply));
+        ask(
+                log,
+                groups.stream()
+                        .filter(state -> state.policy.deadLetters() != null)
+                        .toList(),
+                StreamNames.MAX_COUNT,
+                state -> words("XLEN", Objects.requireNonNull(state.policy.deadLetters())),
+                (state, reply) -> state.deadLetters = number(reply));
+        ask(
+                log,
+                groups.stream().filter(state -> state.group.pending() > 0).toList(),
+                StreamNames.MAX_COUNT,
+                state -> words("XPENDING", state.stream, state.group.name(), "-", "+", 1),
+                (state, reply) ->
+                        array(reply, 0).forEach(first -> state.onOldestPending(GroupReader.Pending.of(first))));
+        ask(
+                log,
+                groups.stream().filter(state -> state.group.lag() > 0).toList(),
+                READS_AT_ONCE,
+                state -> words("XRANGE", state.stream, "(" + state.group.lastDeliveredId(), "+", "COUNT", 1),
+                (state, reply) -> StreamReplies.messages(reply).forEach(first -> state.onUnfinished(first.id())));
+    }
+
+    /** Pipelines a request per item. One that was deleted meanwhile, or whose reply is too long, must not hide the others. */
+    private static <T> void ask(
+            QuorumLogClient log, List<T> items, int atOnce, Function<T, byte[][]> request, BiConsumer<T, Reply> taker) {
+        for (int done = 0; done < items.size(); ) {
+            for (Reply reply : log.commandsOnce(items.subList(done, Math.min(items.size(), done + atOnce)).stream()
+                    .map(request)
+                    .toList())) {
+                if (!(reply instanceof Reply.Failure failure
+                        && Set.of("ERR", "NOGROUP").contains(failure.code()))) {
+                    taker.accept(items.get(done), reply);
+                }
+                done++;
+            }
+        }
+    }
+}
