@@ -527,6 +527,8 @@ final class ConsolePageIT {
 
     @Test
     void everythingIsReachedByKeyboardAndHasAName() {
+// The charts and their buttons appear with the first measured append.
+ProcessCluster.untilTrue("the charts", () -> client.append(bytes("x")) > 0 && page.locator("#curves").isVisible());
         final Set<String> reached = new LinkedHashSet<>();
         page.locator("body").press("Tab");
         final Locator focused = page.locator("*:focus");

@@ -8,7 +8,6 @@ import {missing, took, whole} from './format.js';
 export class Append {
     #source;
     #entries;
-    #onAppended;
     #message = $('message', HTMLTextAreaElement);
     #onlyIf = $('only-if', HTMLInputElement);
     /** What must still be the last entry, if that was asked for. @type {number | null} */
@@ -18,12 +17,10 @@ export class Append {
     /**
      * @param {import('./source.js').Source} source
      * @param {import('./entries.js').Entries} entries
-     * @param {() => void} onAppended
      */
-    constructor(source, entries, onAppended) {
+    constructor(source, entries) {
         this.#source = source;
         this.#entries = entries;
-        this.#onAppended = onAppended;
         $('append').addEventListener('submit', event => {
             event.preventDefault();
             this.#send();
@@ -77,7 +74,6 @@ export class Append {
         const reply = await this.#source.append(new TextEncoder().encode(text), this.#pinned);
         if (reply.status === 200) {
             this.#entries.own(reply.index);
-            this.#onAppended();
             if (this.#message.value === text) {
                 this.#message.value = '';
             }

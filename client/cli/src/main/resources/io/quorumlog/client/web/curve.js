@@ -114,7 +114,7 @@ export class Curve {
 }
 
 /** @param {number} most */
-function steps(most) {
+export function steps(most) {
     const power = 10 ** Math.floor(Math.log10(most));
     const top = ([1, 2, 5].find(n => n * power >= most) ?? 10) * power;
     return top < 10 ? [0, top] : [0, top / 2, top];

@@ -120,3 +120,31 @@ export function button(label, action, look = '') {
     node.addEventListener('click', action);
     return node;
 }
+
+/**
+ * Makes a parent's children look like these, and keeps the focus, the selection and what was expanded. Elements are matched
+ * by their `data-key`, and otherwise by position. One with a listener needs a key that names all that the listener uses.
+ *
+ * @param {Node} parent
+ * @param {Node[]} wanted
+ */
+export function update(parent, wanted) {
+    /** @type {(node: Node, i: number) => string} */
+    const keyOf = (node, i) => `${node.nodeName} ${(node instanceof Element && node.getAttribute('data-key')) || i}`;
+    const old = new Map([...parent.childNodes].map((node, i) => [keyOf(node, i), node]));
+    const nodes = wanted.map((node, i) => old.get(keyOf(node, i)) ?? node);
+    [...parent.childNodes].filter(node => !nodes.includes(node)).forEach(node => node.remove());
+    nodes.forEach((node, i) => {
+        const model = wanted[i];
+        if (node !== model && node instanceof Element && model instanceof Element) {
+            node.getAttributeNames().filter(name => name !== 'open' && !model.hasAttribute(name)).forEach(name => node.removeAttribute(name));
+            [...model.attributes].forEach(({name, value}) => node.setAttribute(name, value));
+            update(node, [...model.childNodes]);
+        } else if (node.nodeValue !== model.nodeValue) {
+            node.nodeValue = model.nodeValue;
+        }
+        if (parent.childNodes[i] !== node) {
+            parent.insertBefore(node, parent.childNodes[i] ?? null);
+        }
+    });
+}

@@ -72,12 +72,8 @@ export class Entries {
 
     /** @param {Member[]} members */
     onCluster(members) {
-        const isOther = members.some(m => m.answers) !== this.#members.some(m => m.answers);
         this.#members = members;
         $('listing').style.setProperty('--disks', `${disksWidth(members.length)}px`);
-        if (isOther && !this.#shown.length) {
-            this.#draw();
-        }
         this.#drawn.forEach(row => row.hold(members));
     }
 
@@ -231,8 +227,6 @@ export class Entries {
         arrange($('entries'), rows);
         const isEmpty = !rows.length && this.#isLive;
         $('listing').hidden = isEmpty;
-        const answering = this.#members.filter(m => m.answers);
-        $('first-steps').hidden = !isEmpty || !answering.length || answering.some(m => m.lastClient > 0);
         this.#tell();
     }
 
@@ -286,7 +280,8 @@ function found({hits, text, isDone, isRunning, trimmed}) {
     const rest = trimmed ? ' Older entries are trimmed.' : '';
     const short = text.length > 60 ? `${text.slice(0, 60)}…` : text;
     if (!hits.length) {
-        return isDone ? `No entry contains “${short}”.${rest}` : isRunning ? `Searching for “${short}”.` : `No entry with “${short}” so far.`;
+        return isDone ? `No plain entry contains “${short}”.${rest} To search messages, open their stream.`
+            : isRunning ? `Searching for “${short}”.` : `No entry with “${short}” so far.`;
     }
     return `${whole.format(hits.length)} ${hits.length === 1 ? 'entry' : 'entries'} with “${short}”${isDone ? '' : ' so far'}.${rest}`;
 }

@@ -4,16 +4,21 @@ import {$, put, still} from './dom.js';
 import {Append} from './append.js';
 import {lastChange} from './changes.js';
 import {Cluster} from './cluster.js';
+import {composer} from './composer.js';
 import {Curves} from './curves.js';
 import {electionsOf} from './elections.js';
 import {Entries} from './entries.js';
+import {GroupView} from './group.js';
 import {Headline} from './headline.js';
 import {Members} from './members.js';
 import {Player} from './player.js';
 import {Ring} from './ring.js';
 import {memberView} from './ring-view.js';
+import {utf8} from './route.js';
 import {Story} from './story.js';
+import {StreamView} from './stream.js';
 import {Streams} from './streams.js';
+import {showViews} from './views.js';
 
 /** @typedef {import('./election.js').Election} Election */
 
@@ -53,11 +58,18 @@ export class Page {
             /** @type {HTMLElement | null} */ ($('story-buttons').firstElementChild)?.focus({preventScroll: true});
         });
         this.#entries = new Entries(source, innerWidth < 600 ? 6 : 10);
-        this.#append = new Append(source, this.#entries, () => this.#cluster?.followers.forEach(m => this.#send(m.id, 'own')));
+        this.#append = new Append(source, this.#entries);
         this.#members = new Members(source);
         this.#story = new Story(() => this.#watch(), (id, verb) => this.#members.act(id, verb));
         this.#curves = new Curves(number => this.#watch(number));
-        new Streams(source);
+        const streams = new Streams(source);
+        const stream = new StreamView(source);
+        const group = new GroupView(source);
+        composer('first-add', source, () => utf8($('first-stream', HTMLInputElement).value), () => {
+            this.#cluster?.followers.forEach(m => this.#send(m.id, 'own'));
+            streams.summary.now();
+        });
+        showViews({cluster() {}, log() {}, streams: () => streams.open(), stream: () => stream.open(), group: () => group.open()});
         setInterval(() => this.#batches(), BATCHES_MS);
         source.listen({
             hello: event => this.#onHello(event), broken: reason => this.#onBroken(reason), cluster: event => this.#onCluster(event),

@@ -41,3 +41,14 @@ function timeOf([, date, hours = '0', minutes = '00', seconds = '00', zone], now
     }
     return Number(day) > now ? Number(day) - DAY_MS : Number(day);
 }
+
+/**
+ * The message ID that a typed ID or time stands for; undefined for any other text.
+ *
+ * @param {string} typed
+ * @param {number} now
+ */
+export function idOf(typed, now) {
+    const place = placeOf(typed, now);
+    return /^\d{1,19}(-\d{1,20})?$/.test(typed) ? typed : 'at' in place ? String(Math.max(0, place.at)) : undefined;
+}

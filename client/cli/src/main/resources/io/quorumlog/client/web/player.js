@@ -8,7 +8,7 @@ import {clock, took, whole} from './format.js';
 
 /** What stands in place of what while an election is replayed. */
 const REPLAY = ['player', 'steps', 'steps-head'];
-const NOW = ['story', 'log'];
+const NOW = ['story', 'overview'];
 
 /** In the list of steps, each member has a line; this many px lie between two. */
 const GAP = 22;

@@ -6,6 +6,7 @@ const PAUSE_MS = 2000;
 export class Poll {
     #load;
     #show;
+    #pauseMs;
     #isInView = false;
     #isLoading = false;
     /** Whether what is wanted has changed since the running request was sent. */
@@ -17,8 +18,10 @@ export class Poll {
      * @param {Element} part
      * @param {() => Promise<T>} load must not reject
      * @param {(result: T) => void} show
+     * @param {number} [pauseMs]
      */
-    constructor(part, load, show) {
+    constructor(part, load, show, pauseMs = PAUSE_MS) {
+        this.#pauseMs = pauseMs;
         this.#load = load;
         this.#show = show;
         new IntersectionObserver(changes => {
@@ -48,7 +51,7 @@ export class Poll {
             result = await this.#load();
         } while (this.#isStale);
         this.#isLoading = false;
-        this.#timer = setTimeout(() => this.#tick(), PAUSE_MS);
+        this.#timer = setTimeout(() => this.#tick(), this.#pauseMs);
         this.#show(result);
     }
 }

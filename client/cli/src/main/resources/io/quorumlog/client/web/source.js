@@ -209,36 +209,33 @@ export class Source {
         return answer;
     }
 
-    /**
-     * A page of the streams whose names contain a text.
-     *
-     * @param {string} cursor
-     * @param {string} text
-     * @returns {Promise<StreamPage | Problem>}
-     */
-    streams(cursor, text) {
-        return this.#poll(`streams?${new URLSearchParams({cursor, text})}`);
+    /** @param {Route} query @returns {Promise<StreamPage | Problem>} */
+    streams(query) {
+        return this.#poll(`streams?${parameters(query)}`);
+    }
+
+    /** @param {Route} query @returns {Promise<GroupPage | Problem>} */
+    groups(query) {
+        return this.#poll(`groups?${parameters(query)}`);
+    }
+
+    /** @param {Route} query @returns {Promise<GroupDetails | Problem>} */
+    group(query) {
+        return this.#poll(`group?${parameters(query)}`);
+    }
+
+    /** @param {Route} query @returns {Promise<MessagePage | Problem>} */
+    messages(query) {
+        return this.#poll(`messages?${parameters(query)}`);
     }
 
     /**
-     * A stream's consumer groups.
-     *
-     * @param {Bytes} name
-     * @returns {Promise<GroupPage | Problem>}
+     * @param {'add' | 'acknowledge' | 'claim' | 'seek' | 'requeue'} action
+     * @param {Route} query
+     * @param {string} [body]
      */
-    groups(name) {
-        return this.#poll(`groups?${new URLSearchParams({stream: name.payload})}`);
-    }
-
-    /**
-     * A page of a stream's messages.
-     *
-     * @param {Bytes} name
-     * @param {string | null} before an ID, or null for the newest
-     * @returns {Promise<MessagePage | Problem>}
-     */
-    messages(name, before) {
-        return this.#poll(`messages?${new URLSearchParams({stream: name.payload, ...before ? {before} : {}})}`);
+    change(action, query, body) {
+        return this.#post(`${action}?${parameters(query)}`, new TextEncoder().encode(body));
     }
 
     /** @param {string} path */
@@ -277,6 +274,12 @@ export class Source {
         }
     }
 }
+
+/** @typedef {import('./route.js').Route} Route */
+
+/** Names are byte strings, and are sent in Base64. @param {Route} query */
+const parameters = query => new URLSearchParams(Object.entries(query).flatMap(([key, value]) =>
+    value === undefined ? [] : [[key, ['stream', 'group', 'consumer'].includes(key) ? btoa(value) : value]]));
 
 const NOTHING = {status: 0, text: '', index: 0, micros: 0, last: 0};
 

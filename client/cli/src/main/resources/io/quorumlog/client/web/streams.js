@@ -1,127 +1,67 @@
-// The list of streams, one page at a time.
+// The list of streams, and its summary on the first screen.
 
-import {$, arrange, button, keepFocus, make, put} from './dom.js';
-import {whole} from './format.js';
-import {figure, Groups} from './groups.js';
-import {Messages} from './messages.js';
-import {shownName} from './payload.js';
+import {$, make, put} from './dom.js';
+import {duration, whole} from './format.js';
+import {age, counted, diagnosis, groupLink, link, note, pager, render, streamLink, table} from './lists.js';
 import {Poll} from './poll.js';
+import {textOf, utf8} from './route.js';
+import {go, here} from './views.js';
 
-const FIRST = '0';
-
-class StreamRow {
-    #length = make('span');
-    #lag = make('span');
-    #lagColumn = figure('Largest lag', this.#lag);
-    #lastId = make('span', {class: 'message-id'});
-    #name;
-
-    /**
-     * @param {Bytes} name
-     * @param {() => void} onChoose
-     */
-    constructor(name, onChoose) {
-        this.#name = button(shownName(name), onChoose);
-        this.#name.title = shownName(name);
-        this.node = make('li', {class: 'stream'}, this.#name, figure('Length', this.#length), this.#lagColumn, this.#lastId);
-    }
-
-    /** @param {Stream} stream */
-    show(stream) {
-        put(this.#length, whole.format(stream.length));
-        put(this.#lag, whole.format(stream.lag ?? 0));
-        this.#lagColumn.hidden = stream.lag === undefined;
-        put(this.#lastId, stream.lastId);
-    }
-
-    /** @param {boolean} isChosen */
-    mark(isChosen) {
-        this.#name.setAttribute('aria-pressed', String(isChosen));
-    }
-}
+const SUMMARY_ROWS = 4;
+const STALE_MS = 10_000;
 
 export class Streams {
     #filter = $('stream-filter', HTMLInputElement);
-    #groups;
-    #messages;
-    #poll;
-    /** The cursors of the earlier pages and of this one. */
-    #cursors = [FIRST];
-    /** @type {string | null} */
-    #next = null;
-    /** By the name in Base64. @type {Map<string, StreamRow>} */
-    #rows = new Map();
-    /** @type {string | null} */
-    #chosen = null;
+    #sort = $('stream-sort', HTMLSelectElement);
+    #list;
 
     /** @param {import('./source.js').Source} source */
     constructor(source) {
-        this.#groups = new Groups(source);
-        this.#messages = new Messages(source);
-        this.#poll = new Poll($('streams'), () => source.streams(this.#cursors.at(-1) ?? FIRST, this.#filter.value), page => this.#show(page));
-        this.#filter.addEventListener('input', () => this.#turnTo([FIRST]));
-        $('streams-next').addEventListener('click', () => this.#next && this.#turnTo([...this.#cursors, this.#next]));
-        $('streams-previous').addEventListener('click', () => this.#cursors.length > 1 && this.#turnTo(this.#cursors.slice(0, -1)));
-    }
-
-    /** @param {string[]} cursors */
-    #turnTo(cursors) {
-        this.#cursors = cursors;
-        this.#next = null;
-        this.#poll.now();
-    }
-
-    /** @param {StreamPage | Problem} page */
-    #show(page) {
-        const note = 'problem' in page ? `Streams cannot be listed: ${page.problem}` : this.#note(page);
-        put($('streams-note'), note);
-        $('streams-note').hidden = !note;
-        if ('problem' in page) {
-            return;
-        }
-        this.#next = page.next;
-        put($('streams-total'), page.total ? whole.format(page.total) : '');
-        this.#filter.hidden = page.total === 0 && !this.#filter.value;
-        $('stream-listing').hidden = page.streams.length === 0;
-        this.#rows = new Map(page.streams.map(stream => {
-            const row = this.#rows.get(stream.name.payload) ?? new StreamRow(stream.name, () => this.#choose(stream.name, true));
-            row.show(stream);
-            row.mark(stream.name.payload === this.#chosen);
-            return [stream.name.payload, row];
-        }));
-        keepFocus($('stream-list'), () => arrange($('stream-list'), [...this.#rows.values()].map(row => row.node)));
-        keepFocus($('stream-pages'), () => {
-            $('streams-previous').hidden = this.#cursors.length === 1;
-            $('streams-next').hidden = page.next === null;
-        });
-        if (this.#chosen === null && page.streams.length > 0) {
-            this.#choose(page.streams[0].name, false);
+        this.summary = new Poll($('cluster-view'), () => source.streams({}), showSummary);
+        this.#list = new Poll($('streams-view'), () => source.streams({offset: here().offset, sort: this.#sort.value, text: this.#filter.value}), showList);
+        for (const control of [this.#filter, this.#sort]) {
+            control.addEventListener('input', () => go({view: 'streams', sort: this.#sort.value, text: utf8(this.#filter.value) || undefined}, 'replaceState'));
         }
     }
 
-    /** @param {StreamPage} page */
-    #note({total, streams, next}) {
-        if (total === 0) {
-            return 'There are no streams yet. XADD creates one with its first message.';
-        }
-        if (streams.length > 0) {
-            return '';
-        }
-        return next ? 'No name has matched so far.' : this.#cursors.length > 1 ? 'There are no more streams.' : 'No name contains this text.';
+    open() {
+        this.#filter.value = textOf(here().text ?? '');
+        this.#sort.value = here().sort ?? 'lag';
+        this.#list.now();
     }
+}
 
-    /**
-     * @param {Bytes} name
-     * @param {boolean} isByHand
-     */
-    #choose(name, isByHand) {
-        this.#chosen = name.payload;
-        this.#rows.forEach((row, key) => row.mark(key === this.#chosen));
-        $('stream-details').hidden = false;
-        this.#groups.open(name);
-        this.#messages.open(name);
-        if (isByHand) {
-            $('messages-title').scrollIntoView({block: 'nearest'}); // On a phone, the details are below the list.
-        }
+/** @param {Stream[]} streams */
+const rows = streams => streams.length > 0 && table(['Length', 'Lag', 'Pending', 'Age'], streams.map(({name, length, groups, lag, pending, ageMs}) =>
+    ({key: name, name: streamLink(name), figures: [length, groups ? lag : '–', groups ? pending : '–', age(ageMs)]})));
+
+/** @param {StreamPage} page */
+const progress = ({isComplete, staleMs}) => isComplete ? staleMs > STALE_MS && note(`These figures are up to ${duration(staleMs)} old.`)
+    : note('Not all streams have been examined yet.');
+
+/** @param {StreamPage | Problem} page */
+function showList(page) {
+    if ('problem' in page) {
+        render('stream-list', note(`Streams cannot be listed: ${page.problem}`));
+        return;
     }
+    put($('streams-total'), whole.format(page.total));
+    render('stream-list', progress(page), rows(page.streams), pager(page.total, 'streams'), page.isComplete && page.total === 0
+        && note(here().text ? 'No name contains this text.' : 'There are no streams yet. XADD creates one with its first message.'));
+}
+
+/** @param {StreamPage | Problem} page */
+function showSummary(page) {
+    if ('problem' in page) {
+        render('stream-summary', note(`Streams cannot be listed: ${page.problem}`));
+        return;
+    }
+    const {total, totalInTrouble, inTrouble, isComplete} = page;
+    $('first-steps').hidden = total > 0 || !isComplete;
+    render('trouble', totalInTrouble > 0 && make('div', {class: 'trouble'}, make('h2', {}, `${counted(totalInTrouble, 'group')} in trouble`),
+        make('ol', {}, ...inTrouble.map(group => make('li', {'data-key': `${group.stream.payload} ${group.name.payload}`},
+            groupLink(group), ' of ', streamLink(group.stream), diagnosis(group) ?? ''))),
+        totalInTrouble > inTrouble.length ? link({view: 'streams', sort: 'age'}, 'All streams by age') : ''));
+    render('stream-summary', progress(page), rows(page.streams.slice(0, SUMMARY_ROWS)),
+        total > SUMMARY_ROWS && make('p', {class: 'foot'}, link({view: 'streams'}, `All ${whole.format(total)} streams`)));
 }

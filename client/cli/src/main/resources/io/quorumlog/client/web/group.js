@@ -1,0 +1,87 @@
+// One consumer group: why it is stuck, and what frees it.
+
+import {actionButton} from './actions.js';
+import {$, make} from './dom.js';
+import {duration} from './format.js';
+import {lagChart} from './lag-chart.js';
+import {diagnosis, holder, link, named, note, pager, render, streamLink, table} from './lists.js';
+import {messageRow} from './message-row.js';
+import {idOf} from './place.js';
+import {Poll} from './poll.js';
+import {nameOf, utf8} from './route.js';
+import {here} from './views.js';
+
+const END = '18446744073709551615-1';
+
+/** @param {string} typed */
+const positionOf = typed => typed.trim() === '$' ? END : idOf(typed.trim(), Date.now());
+
+export class GroupView {
+    #source;
+    #poll;
+    #target = {stream: '', group: ''};
+
+    /** @param {import('./source.js').Source} source */
+    constructor(source) {
+        this.#source = source;
+        this.#poll = new Poll($('group-view'), () => source.group({...here(), ...this.#target}), page => this.#show(page));
+    }
+
+    open() {
+        const {stream = '', group = ''} = here();
+        if (this.#target.stream !== stream || this.#target.group !== group) {
+            ['group-state', 'group-chart', 'consumer-list', 'pending-list'].forEach(id => render(id));
+        }
+        this.#target = {stream, group};
+        render('group-title', link({view: 'streams'}, 'Streams'), new Text(' / '), streamLink(nameOf(stream)), new Text(' / '), named(nameOf(group)));
+        render('group-reset', this.#button({
+            verb: 'Reset', subject: 'this group', input: 'A time such as 14:30 or 2026-12-24 18:00, an ID, 0 for the start, or $ for the end',
+            consequence: 'It gets all messages from there on, even those that it has processed, and skips unread ones before. Pending messages stay pending.',
+            check: typed => positionOf(typed) ? '' : 'Enter a time or an ID.',
+            run: typed => this.#source.change('seek', {stream, group, id: positionOf(typed)}),
+        }));
+        this.#poll.now();
+    }
+
+    /** @param {import('./actions.js').Action} action */
+    #button(action) {
+        return actionButton(action, () => this.#poll.now());
+    }
+
+    /** @param {GroupDetails | Problem} page */
+    #show(page) {
+        if ('problem' in page) {
+            render('group-state', make('p', {class: 'diagnosis'}, `The group cannot be read: ${page.problem}`));
+            return;
+        }
+        const {members, deliveries} = page;
+        render('group-state', diagnosis(page), make('p', {class: 'more'}, ...inWords(page.policy), ' ',
+            page.lag ? link({stream: this.#target.stream, from: page.lastDeliveredId}, 'Show the stream at its position') : ''));
+        render('group-chart', ...lagChart(page, $('group-chart').clientWidth));
+        render('consumer-list', members.length ? table(['Pending', 'Idle'], members.map(({name, pending, idleMs}) =>
+            ({key: name, name: named(name), figures: [pending, duration(idleMs)]}))) : note('There are none.'), pager(page.consumers, 'consumers'));
+        render('pending-list', deliveries.length ? make('ol', {class: 'rows'}, ...deliveries.map(delivery => this.#row(delivery))) : note('There are none.'),
+            make('p', {class: 'foot'}, here().after ? link(this.#target, 'Oldest pending messages') : '',
+                page.hasMore ? link({...this.#target, after: deliveries.at(-1)?.id}, 'More pending messages') : ''));
+    }
+
+    /** @param {Delivery} delivery */
+    #row(delivery) {
+        const {id} = delivery;
+        const target = {...this.#target, id};
+        return messageRow(id, delivery.message, make('span', {}, ...holder(delivery)), this.#button({
+            verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, and this group does not get it again.',
+            run: () => this.#source.change('acknowledge', target),
+        }), this.#button({
+            verb: 'Claim', subject: id, input: 'For which consumer', consequence: 'That consumer gets it when it reads its own pending messages.',
+            run: typed => this.#source.change('claim', {...target, consumer: utf8(typed)}),
+        }));
+    }
+}
+
+/** @param {Group['policy']} policy */
+function inWords({redeliverMs, backoffMs, maxDeliveries, deadLetters}) {
+    return [redeliverMs ? `Policy: redeliver after ${redeliverMs / 1000} s${backoffMs ? `, doubling up to ${backoffMs / 1000} s` : ''}.`
+        : 'No redelivery policy: a pending message waits until a consumer claims or acknowledges it.',
+    ...deadLetters ? [` After delivery ${maxDeliveries}, move it to `, streamLink(deadLetters), '.'] : []];
+}

@@ -1,0 +1,72 @@
+// The lists and links that the views of streams share.
+
+import {$, keepFocus, make, update} from './dom.js';
+import {duration, whole} from './format.js';
+import {shownName} from './payload.js';
+import {urlOf} from './route.js';
+import {here} from './views.js';
+
+const PAGE_LENGTH = 20;
+
+/** @type {(id: string, ...parts: (Node | false | null | undefined)[]) => void} */
+export const render = (id, ...parts) => keepFocus($(id), () => update($(id), parts.map(part => part || new Text())));
+
+/** @param {...(Node | string)} words */
+export const note = (...words) => make('p', {class: 'note'}, ...words);
+
+/** @type {(route: import('./route.js').Route, label: Node | string) => HTMLElement} */
+export const link = (route, label) => make('a', {href: urlOf(route)}, label);
+
+/** Right-to-left text must not move its neighbors. @param {Bytes} name */
+export const named = name => make('bdi', {}, shownName(name));
+
+/** @param {Bytes} name */
+export const streamLink = name => link({stream: atob(name.payload)}, named(name));
+
+/** @param {Group} group */
+export const groupLink = ({stream, name}) => link({stream: atob(stream.payload), group: atob(name.payload)}, named(name));
+
+/** @param {number} ageMs */
+export const age = ageMs => ageMs ? duration(ageMs) : '–';
+
+/** @type {(count: number, noun: string) => string} */
+export const counted = (count, noun) => `${whole.format(count)} ${noun}${count === 1 ? '' : 's'}`;
+
+/**
+ * A name and its figures per row. Each figure has a label for screen readers, and for phones, which have no column heads.
+ *
+ * @param {string[]} heads
+ * @param {{key: Bytes, name: Node, figures: (number | string)[], below?: Node | null}[]} rows
+ */
+export function table(heads, rows) {
+    return make('div', {},
+        make('p', {class: 'figures heads', 'aria-hidden': true}, make('span', {}, 'Name'), ...heads.map(head => make('span', {class: 'n'}, head))),
+        make('ol', {class: 'rows'}, ...rows.map(({key, name, figures, below}) => make('li', {class: 'figures', 'data-key': `=${key.payload}`},
+            make('span', {}, name),
+            ...figures.map((value, i) => make('span', {class: 'n'}, make('span', {class: 'unseen'}, `${heads[i]} `),
+                typeof value === 'number' ? whole.format(value) : value)),
+            below ?? ''))));
+}
+
+/** @type {(total: number, what: string) => HTMLElement | false} */
+export function pager(total, what) {
+    const offset = Number(here().offset ?? 0);
+    /** @type {(to: number, label: string) => HTMLElement} */
+    const page = (to, label) => link({...here(), offset: String(Math.max(0, to))}, `${label} ${what}`);
+    return (offset > 0 || total > PAGE_LENGTH) && make('p', {class: 'foot'}, offset > 0 ? page(offset - PAGE_LENGTH, 'Previous') : '',
+        offset + PAGE_LENGTH < total ? page(offset + PAGE_LENGTH, 'More') : '');
+}
+
+/** Who has a pending message. @param {Delivery} delivery */
+export function holder({consumer, idleMs, deliveries}) {
+    const times = deliveries > Number.MAX_SAFE_INTEGER ? ', marked as fatal' : deliveries > 1 ? `, delivered ${counted(deliveries, 'time')}` : '';
+    return idleMs < 0 ? [`released${times}`] : ['with ', named(consumer), ` for ${duration(idleMs)}${times}`];
+}
+
+/** Why a group is in trouble, or null. @param {Group} group */
+export function diagnosis({trouble, oldest, lag, pending, ageMs, consumers, deadLetters, policy}) {
+    const words = trouble === 'stuck' && oldest ? [`Message ${oldest.id} is stuck: `, ...holder(oldest)]
+        : trouble === 'dead-letters' && policy.deadLetters ? [`${counted(deadLetters, 'dead letter')} in `, streamLink(policy.deadLetters)]
+            : [`${counted(lag + pending, 'message')} waiting`, ageMs ? `, the oldest for ${duration(ageMs)}` : '', consumers ? '' : ', and no consumer'];
+    return trouble && make('p', {class: 'diagnosis'}, ...words, '.');
+}

@@ -1,0 +1,32 @@
+// A message: one line, which opens to all its fields.
+
+import {make} from './dom.js';
+import {clock, whole} from './format.js';
+import {cutBytes, shown} from './payload.js';
+
+const PREVIEW_LENGTH = 300;
+
+/** Other IDs are counters. @param {string} id */
+function time(id) {
+    const at = /^\d{13}-/.test(id) && new Date(parseInt(id, 10));
+    return at ? make('time', {datetime: at.toISOString()}, `${at.toLocaleDateString('sv')} ${clock(Number(at))}`) : make('span');
+}
+
+/** @param {Bytes} bytes */
+const formatted = bytes => [shown(bytes, 'json'), cutBytes(bytes) ? make('i', {}, ` and ${whole.format(cutBytes(bytes))} more bytes`) : ''];
+
+/**
+ * @param {string} id
+ * @param {Message | undefined} message undefined if it was deleted
+ * @param {...(Node | string)} below
+ */
+export function messageRow(id, message, ...below) {
+    const {fields = [], moreFields = 0} = message ?? {};
+    const preview = fields.flatMap((word, i) => [make('bdi', {class: i % 2 ? '' : 'more'}, shown(word, 'text').slice(0, PREVIEW_LENGTH)), ' ']);
+    return make('li', {class: 'stream-message', 'data-key': id},
+        make('details', {},
+            make('summary', {}, make('span', {class: 'message-id'}, id), time(id), make('span', {class: 'payload'}, ...message ? preview : ['(deleted)'])),
+            make('dl', {}, ...fields.map((word, i) => make(i % 2 ? 'dd' : 'dt', {}, ...formatted(word)))),
+            moreFields ? `and ${whole.format(moreFields)} more fields` : ''),
+        below.length ? make('p', {class: 'delivery'}, ...below) : '');
+}

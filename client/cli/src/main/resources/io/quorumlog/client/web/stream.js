@@ -1,0 +1,109 @@
+// One stream: its groups, and its messages.
+
+import {actionButton} from './actions.js';
+import {composer} from './composer.js';
+import {$, make} from './dom.js';
+import {age, diagnosis, groupLink, link, named, note, pager, render, table} from './lists.js';
+import {messageRow} from './message-row.js';
+import {idOf} from './place.js';
+import {Poll} from './poll.js';
+import {nameOf, textOf, utf8} from './route.js';
+import {go, here} from './views.js';
+
+const LIVE_PAUSE_MS = 1000;
+
+export class StreamView {
+    #source;
+    #groups;
+    #messages;
+    #typed = $('message-query', HTMLInputElement);
+    /** @type {string | undefined} */
+    #stream;
+    /** A page that is not live is read only once. @type {{url: string, page: MessagePage} | null} */
+    #kept = null;
+
+    /** @param {import('./source.js').Source} source */
+    constructor(source) {
+        this.#source = source;
+        this.#groups = new Poll($('stream-view'), () => source.groups({stream: this.#stream, offset: here().offset}), showGroups);
+        this.#messages = new Poll($('stream-view'), () => this.#load(), page => this.#show(page), LIVE_PAUSE_MS);
+        composer('stream-add', source, () => this.#stream ?? '', () => this.#refresh());
+        $('message-search').addEventListener('submit', event => {
+            event.preventDefault();
+            const text = this.#typed.value.trim();
+            const from = idOf(text, Date.now());
+            go({stream: this.#stream, from, text: utf8(text) || undefined});
+        });
+    }
+
+    open() {
+        const {stream = '', text = ''} = here();
+        if (this.#stream !== stream) {
+            ['group-list', 'message-list'].forEach(id => render(id));
+        }
+        this.#stream = stream;
+        this.#typed.value = textOf(text);
+        render('stream-title', link({view: 'streams'}, 'Streams'), new Text(' / '), named(nameOf(stream)));
+        this.#refresh();
+    }
+
+    #refresh() {
+        this.#kept = null;
+        this.#groups.now();
+        this.#messages.now();
+    }
+
+    async #load() {
+        const url = location.search;
+        if (this.#kept?.url === url) {
+            return this.#kept.page;
+        }
+        const {from, to, text = ''} = here();
+        const query = {stream: this.#stream, from, to, text: textOf(text)};
+        let page = await this.#source.messages(query);
+        while (!('problem' in page) && page.next && !page.messages.length && url === location.search) {
+            render('message-list', note(`Searched back to ${parseInt(page.next, 10)}. `, link({stream: this.#stream}, 'Stop')));
+            page = await this.#source.messages({...query, to: page.next});
+        }
+        this.#kept = !('problem' in page) && (from || to || text) ? {url, page} : null;
+        return page;
+    }
+
+    /** @param {MessagePage | Problem} page */
+    #show(page) {
+        if ('problem' in page) {
+            render('message-list', note(`Messages cannot be read: ${page.problem}`));
+            return;
+        }
+        const {stream, from, to, text} = here();
+        const {messages, next} = page;
+        const state = from ? `From ${from} onward, oldest first.`
+            : text ? `${messages.length ? 'Messages with' : to ? 'No older message contains' : 'No message contains'} “${textOf(text)}”.`
+                : to ? `Up to ${to}, newest first.` : 'Live, newest first.';
+        render('message-list',
+            make('p', {class: 'foot'}, state, from && text ? link({stream, text}, 'Search for it as text') : '',
+                from || to || text ? link({stream}, 'Follow live') : messages.length ? link({stream, to: messages[0].id}, 'Pause') : ''),
+            messages.length ? make('ol', {class: 'rows'}, ...messages.map(message => this.#row(message))) : (!text || !!from) && note('There are no messages.'),
+            next !== null && make('p', {class: 'foot'}, from ? link({stream, from: next}, 'Newer messages') : link({stream, text, to: next}, 'Older messages')));
+    }
+
+    /** @param {Message} message */
+    #row(message) {
+        const target = {stream: this.#stream, id: message.id};
+        return messageRow(message.id, message, ...message.isDeadLetter ? [actionButton({
+            verb: 'Requeue', subject: message.id, run: () => this.#source.change('requeue', target),
+            consequence: 'Its group gets it again, and it is deleted here. If the original cannot be redelivered, all groups get a copy.',
+        }, () => this.#refresh())] : []);
+    }
+}
+
+/** @param {GroupPage | Problem} page */
+function showGroups(page) {
+    if ('problem' in page || page.total === 0) {
+        render('group-list', note('problem' in page ? `Groups cannot be listed: ${page.problem}` : 'There are none.'));
+        return;
+    }
+    render('group-list', table(['Consumers', 'Lag', 'Pending', 'Age'], page.groups.map(group => ({
+        key: group.name, name: groupLink(group), figures: [group.consumers, group.lag, group.pending, age(group.ageMs)], below: diagnosis(group),
+    }))), pager(page.total, 'groups'));
+}
