@@ -118,6 +118,7 @@ spec:
               cpu: 500m
               memory: 1Gi
             limits:
+              # There is no CPU limit, because a throttled node stalls.
               # A node needs 256 MiB. The rest is page cache for the newest part of the log.
               memory: 1Gi
           securityContext:
@@ -137,6 +138,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      # A machine failure takes down only one member.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
