@@ -27,6 +27,8 @@ record SpaceReclaimer(
         TrimmedFiles trimmedFiles,
         RetentionWarnings warnings)
         implements BackgroundTask {
+    private static final long AMPLE_BYTES = 1L << 30;
+
     @Override
     public void onIteration(final long nowNs) {
         sweeper.onIteration(nowNs);
@@ -37,7 +39,7 @@ record SpaceReclaimer(
             warnings.onIteration(nowNs);
             planning.onIteration(nowNs);
             admission.onCheck(nowNs);
-            if (retention.disks().isAnyNearlyFull() || (capacity.hasStreams() && capacity.lowMember() != null)) {
+            if (retention.disks().isAnyNearlyFull() || (capacity.hasStreams() && needsSpaceSoon())) {
                 checkpointer.hurry();
             }
         } else if (cleaning.isBehind() || planning.isDue()) {
@@ -53,5 +55,11 @@ record SpaceReclaimer(
                         || checkpointer.isBusy()
                 ? nowNs
                 : Math.min(sweeper.deadlineNs(nowNs), retention.deadlineNs());
+    }
+
+    /** A large disk can be low for months. Without a trim, more checkpoints would only slow writes down and fill it faster. */
+    private boolean needsSpaceSoon() {
+        final Capacity low = capacity.lowMember();
+        return low != null && (checkpointer.holdsTrimmedEntries() || low.freeBytes < AMPLE_BYTES);
     }
 }

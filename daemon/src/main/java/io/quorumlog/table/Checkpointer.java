@@ -84,12 +84,16 @@ public final class Checkpointer implements BackgroundTask {
         }
         final long last = log.checkpointStart();
         if (start == IDLE
-                && (log.nextFirstIndex() > log.neededFrom() || !table.isReady())
+                && (holdsTrimmedEntries() || !table.isReady())
                 && neededFrom(last) > log.neededFrom()
                 && raft.acceptsControlEntries()) {
             // Repeating the last checkpoint's start releases files without writing the rows again.
             proposer.endCheckpoint(last, neededFrom(last));
         }
+    }
+
+    public boolean holdsTrimmedEntries() {
+        return log.nextFirstIndex() > log.neededFrom();
     }
 
     private long neededFrom(final long checkpointStart) {
