@@ -2,7 +2,10 @@
 // nothing: with it the compiler checks the program where the library can't be had.
 package redis
 
-import "context"
+import (
+	"context"
+	"time"
+)
 
 type FailoverOptions struct {
 	MasterName    string
@@ -23,3 +26,33 @@ func (*Cmd) Int64() (int64, error) { return 0, nil }
 func (*Cmd) Slice() ([]any, error) { return nil, nil }
 
 func (*Cmd) Text() (string, error) { return "", nil }
+
+var Nil error
+
+type Options struct{ Addr string }
+
+func NewClient(*Options) *Client { return nil }
+
+type XReadGroupArgs struct {
+	Group, Consumer string
+	Streams         []string
+	Count           int64
+	Block           time.Duration
+}
+
+type XMessage struct {
+	ID     string
+	Values map[string]any
+}
+
+type XStream struct{ Messages []XMessage }
+
+type XStreamSliceCmd struct{}
+
+func (*XStreamSliceCmd) Result() ([]XStream, error) { return nil, nil }
+
+func (*Client) XReadGroup(context.Context, *XReadGroupArgs) *XStreamSliceCmd { return nil }
+
+func (*Client) XAck(ctx context.Context, stream, group string, ids ...string) *Cmd { return nil }
+
+func (*Cmd) Err() error { return nil }

@@ -12,6 +12,7 @@ import io.quorumlog.codec.text.FileErrors;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
+import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.node.config.ClusterSpec;
 import io.quorumlog.node.config.ConfigException;
 import io.quorumlog.raft.Membership;
@@ -57,6 +58,9 @@ public record Restore(
                                 id, id != nodeId, 0, cluster.peerAddress(id), cluster.clientAddress(id)))
                         .toList(),
                 List.of());
+        if (members.members().size() > 1 + ChangeRequest.MAX_LEARNERS) {
+            throw new ConfigException("cluster=" + cluster, "list at most three members, and add the others afterward");
+        }
         if (!members.isValid()) {
             throw new ConfigException("cluster=" + cluster, "these addresses can't be stored in the log");
         }
