@@ -108,8 +108,6 @@ final class TrimOptions {
                                 length + (request.command() == Command.XADD ? 1 : 0) - maxLength,
                                 streams.row().trimmed + length,
                                 examined);
-                // Otherwise each XADD would walk all pending messages.
-                isComplete |= isApproximate && request.command() == Command.XADD && removal.isEmpty();
             }
         }
         return mayRead;

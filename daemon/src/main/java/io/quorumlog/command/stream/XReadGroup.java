@@ -438,6 +438,7 @@ public final class XReadGroup extends StreamsRead {
     /** If the table is full, the messages are listed without counting the delivery, so that they can be acknowledged. */
     private Outcome listPart(final ReplyPlan messages) {
         final boolean isSeenDue = selectConsumer();
+        isUncounted |= !streams.hasRoom(false);
         final IdList ids = nextPending();
         if (!prefetcher.load(ids, ids.size(), streams.tree(), streams.work())) {
             return Outcome.YIELD;
@@ -445,7 +446,7 @@ public final class XReadGroup extends StreamsRead {
         if (ids.size() > 0) {
             streams.tree().rankFrom(ids.get(0)); // So that the part is not empty.
         }
-        isUncounted |= !streams.hasRoom(false);
+
         final int counted = isUncounted ? 0 : ids.size();
         expectReply(counted * IdList.BYTES_PER_ID);
         streams.reader().beginChange();
@@ -477,7 +478,7 @@ public final class XReadGroup extends StreamsRead {
         final PendingCursor pending = groups.pending();
         boolean has = number != 0 && most > 0 && from.increment() && pending.seek(from, number, PendingCursor.ANY_TIME);
         while (has) {
-            if (groups.row().policy().reserves(pending.deliveries())) {
+            if (!isUncounted && groups.row().policy().reserves(pending.deliveries())) {
                 has = pending.nextRun();
             } else {
                 ids.add(pending.id());

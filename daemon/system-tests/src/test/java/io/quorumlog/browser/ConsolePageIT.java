@@ -354,6 +354,9 @@ final class ConsolePageIT {
         messages.first().click();
         assertThat(page.getByText("and 66 more bytes")).isVisible();
         assertFits("a stream");
+        isFailureExpected = true;
+        enter("#stream-add textarea", "x");
+        assertThat(page.locator("#stream-add output")).containsText("are not times");
         link(shown).click();
         assertThat(page.locator("#pending-list")).containsText("with " + shown + " for ");
         assertFits("a group");
@@ -527,8 +530,10 @@ final class ConsolePageIT {
 
     @Test
     void everythingIsReachedByKeyboardAndHasAName() {
-// The charts and their buttons appear with the first measured append.
-ProcessCluster.untilTrue("the charts", () -> client.append(bytes("x")) > 0 && page.locator("#curves").isVisible());
+        // The charts and their buttons appear with the first measured append.
+        ProcessCluster.untilTrue(
+                "the charts",
+                () -> client.append(bytes("x")) > 0 && page.locator("#curves").isVisible());
         final Set<String> reached = new LinkedHashSet<>();
         page.locator("body").press("Tab");
         final Locator focused = page.locator("*:focus");

@@ -101,23 +101,28 @@ final class StreamCliIT {
         cluster.awaitLevel(6);
         final List<List<String>> dialog = List.of(
                 List.of(
-                        "multi\nxadd s 1000 job \"a b\"\nappend x\nxadd s 5000 job c\nxgroup create s g 0\nexec",
-                        "1000-0",
+                        "multi\nxadd s 1000000001000 job \"a b\"\nappend x\nxadd s 1000000005000 job c\nxgroup create s g 0\nexec",
+                        "1000000001000-0",
                         "\\d+",
-                        "5000-0",
+                        "1000000005000-0",
                         "OK"),
                 List.of("xgroup create s other $", "OK"),
                 List.of("xgroup policy s g redeliver 600000 maxdeliver 3 deadletter dead", "OK"),
-                List.of("xreadgroup group g c streams s >", "s\t1000-0.*"),
-                List.of("pending s g", "1000-0\tc\t\\d+\t1\tjob\ta b", "5000-0\tc\t\\d+\t1\tjob\tc"),
+                List.of("xreadgroup group g c streams s >", "s\t1000000001000-0.*"),
+                List.of("pending s g", "1000000001000-0\tc\t\\d+\t1\tjob\ta b", "1000000005000-0\tc\t\\d+\t1\tjob\tc"),
                 List.of("pending s g count 1 --json", ".*\"deliveries\":1,\"fields\":\\{\"job\":\"a b\"}}"),
-                List.of("xnack s g fatal ids 2 1000 5000\nxdel s 1000", "2", "1"),
-                // Only the message that was deleted is added again, so the other group gets only that.
-                List.of("requeue dead\nxlen dead", ".*\t\\d{13}-0", ".*\t5000-0", "0"),
-                List.of("xreadgroup group g c streams s >", "s\t5000-0\tjob\tc\t\\d+-0\tjob\ta b"),
+                List.of("xnack s g fatal ids 1 1000000005000\nrequeue dead", "1", ".*\t1000000005000-0"),
+                // Once the stream has lost a message, a copy is added, which the other group gets too.
+                List.of(
+                        "xnack s g fatal ids 1 1000000001000\nxdel s 1000000001000\nrequeue dead\nxlen dead",
+                        "1",
+                        "1",
+                        ".*\t\\d{13}-0",
+                        "0"),
+                List.of("xreadgroup group g c streams s >", "s\t1000000005000-0\tjob\tc\t\\d+-0\tjob\ta b"),
                 List.of("xreadgroup group other c streams s >", "s\t\\d+-0\tjob\ta b"),
-                List.of("seek s other 1970-01-01T00:00:05Z", "4999-18446744073709551615"),
-                List.of("xreadgroup group other c count 1 streams s >", "s\t5000-0\tjob\tc"),
+                List.of("seek s other 2001-09-09T01:46:45Z", "1000000004999-18446744073709551615"),
+                List.of("xreadgroup group other c count 1 streams s >", "s\t1000000005000-0\tjob\tc"),
                 List.of("seek s other 2999-01-01T00:00:00Z", "\\d{13}-0"));
         try (ClientProcess shell = cli("shell")) {
             dialog.forEach(step -> shell.type(step.get(0)));

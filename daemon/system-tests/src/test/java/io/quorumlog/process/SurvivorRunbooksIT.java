@@ -99,7 +99,8 @@ final class SurvivorRunbooksIT {
         cluster.kill(5);
         cluster.wipe(1);
 
-        final Runbook restore = new Runbook(cluster, "../internals/copies.md", "Restore a cluster whose members have changed");
+        final Runbook restore =
+                new Runbook(cluster, "../internals/copies.md", "Restore a cluster whose members have changed");
         restore.runOn(1, "");
         restore.assertFinished();
         cluster.node(1).forgetOutput();

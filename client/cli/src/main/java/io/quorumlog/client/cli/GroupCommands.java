@@ -73,6 +73,10 @@ final class GroupCommands {
             try {
                 printer.line(letter.id() + "\t" + actions.requeue(stream, letter));
             } catch (StreamException e) {
+                // Continuing would make the stream forget the idempotent ID that a second run needs.
+                if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {
+                    throw new StreamException("stopped at " + letter.id() + ": " + e.getMessage());
+                }
                 if (left[0]++ == 0) {
                     errors.line(e.getMessage());
                 }

@@ -20,7 +20,7 @@ public record Message(MessageId id, List<byte[]> fields) {
         return new Message(StreamReplies.id(id), words);
     }
 
-    long bytes() {
+    public long bytes() {
         return fields.stream().mapToLong(word -> word.length).sum();
     }
 }

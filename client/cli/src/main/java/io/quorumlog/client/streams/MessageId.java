@@ -25,6 +25,11 @@ public record MessageId(long ms, long sequence) {
         }
     }
 
+    /** Lower IDs are counters. */
+    public boolean isTime() {
+        return ms >= 1_000_000_000_000L;
+    }
+
     public boolean isAfter(MessageId other) {
         return (ms != other.ms ? Long.compareUnsigned(ms, other.ms) : Long.compareUnsigned(sequence, other.sequence))
                 > 0;

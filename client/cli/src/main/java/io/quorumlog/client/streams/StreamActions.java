@@ -4,6 +4,7 @@ import static io.quorumlog.client.streams.StreamReplies.number;
 import static io.quorumlog.client.streams.StreamReplies.words;
 
 import io.quorumlog.client.QuorumLogClient;
+import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.codec.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,10 +35,22 @@ public final class StreamActions {
 
     /** Makes a group continue at an ID, or at the end if that is earlier, so that it skips no future message. Returns its last delivered ID. */
     public MessageId seek(byte[] stream, byte[] group, MessageId first) {
+        if (first.isTime()) {
+            requireTimeIds(stream);
+        }
         StreamInfo info = new StreamReader(client, stream).info();
         MessageId last = info != null && first.isAfter(info.lastId()) ? info.lastId() : first.previous();
         change("XGROUP", "SETID", stream, group, last);
         return last;
+    }
+
+    /** Among counters, a generated ID would block the producer's next one, and any time would mean the end. */
+    public void requireTimeIds(byte[] stream) {
+        StreamInfo info = new StreamReader(client, stream).info();
+        if (info != null && !info.lastId().isTime() && !info.lastId().equals(MessageId.ZERO)) {
+            throw new StreamException(
+                    "the stream's IDs, such as " + info.lastId() + ", are not times; use xadd or seek with an ID");
+        }
     }
 
     public static boolean isDeadLetter(Message message) {
@@ -71,15 +84,31 @@ public final class StreamActions {
         if (groups == null || groups.stream().noneMatch(found -> Arrays.equals(found.name(), group))) {
             throw new StreamException("the group of dead letter " + letter.id() + " no longer exists");
         }
-        // A copy is safer from trimming, but every group gets it.
-        if (groups.size() == 1 || !redeliver(stream, group, new Message(id, all.subList(0, at)))) {
+        // Every group gets a copy, but an old original may be trimmed before it is delivered.
+        boolean prefersOriginal = !id.isTime() || (groups.size() > 1 && keepsAllMessages(stream));
+        if (!prefersOriginal || !redeliver(stream, group, new Message(id, all.subList(0, at)))) {
+            requireTimeIds(stream);
             List<Object> add = new ArrayList<>(
                     List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", letter.id() + "/" + id, "*"));
             add.addAll(all.subList(0, at));
             id = StreamReplies.id(change(add.toArray()));
         }
-        change("XDEL", deadLetters, letter.id());
+        try {
+            change("XDEL", deadLetters, letter.id());
+        } catch (StreamException | QuorumLogException e) {
+            throw new StreamException("UNCERTAIN " + letter.id() + " is requeued as " + id
+                    + ", but may still need xdel: " + e.getMessage());
+        }
         return id;
+    }
+
+    private boolean keepsAllMessages(byte[] stream) {
+        StreamInfo info = new StreamReader(client, stream).info();
+        return info != null
+                && info.length() == info.added()
+                && number(StreamReplies.value(
+                                StreamReplies.array(client.command(words("XINFO", "CONFIG", stream)), 0), "maxage"))
+                        == 0;
     }
 
     private boolean redeliver(byte[] stream, byte[] group, Message original) {

@@ -14,9 +14,6 @@ final class GroupState {
     private static final long MANY_DELIVERIES = 3;
     private static final long LARGE_LAG = 10_000;
 
-    /** A lower ID is a counter. */
-    private static final long FIRST_TIME_MS = 1_000_000_000_000L;
-
     final byte[] stream;
     final GroupReader.Group group;
     final long atMs = System.currentTimeMillis();
@@ -40,7 +37,7 @@ final class GroupState {
     }
 
     void onUnfinished(MessageId id) {
-        ageMs = Math.max(ageMs, id.ms() < FIRST_TIME_MS ? 0 : atMs - id.ms());
+        ageMs = Math.max(ageMs, id.isTime() ? atMs - id.ms() : 0);
     }
 
     @Nullable

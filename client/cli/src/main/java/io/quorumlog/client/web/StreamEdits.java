@@ -53,6 +53,8 @@ final class StreamEdits {
                                                 request.name("consumer"),
                                                 0,
                                                 request.id("id"),
+                                                "RETRYCOUNT",
+                                                0,
                                                 "JUSTID"),
                                         0)
                                 .size(),
@@ -71,6 +73,7 @@ final class StreamEdits {
 
     /** The body has the names and values in Base64, separated by commas. */
     private static MessageId add(Request request, byte[] stream, StreamActions actions) throws IOException, Refusal {
+        actions.requireTimeIds(stream);
         List<Object> command = new ArrayList<>(List.of("XADD", stream, "*"));
         for (String word :
                 new String(request.body(QuorumLogClient.MAX_PAYLOAD_BYTES), StandardCharsets.US_ASCII).split(",", -1)) {

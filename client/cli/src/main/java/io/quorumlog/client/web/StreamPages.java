@@ -162,14 +162,24 @@ final class StreamPages {
             List<Message> found = new ArrayList<>();
             String next = null;
             if (isForward) {
-                stream.forward(start, "+", LENGTH + 1, found::add);
+                stream.forward(start, "+", LENGTH + 1, message -> {
+                    if (!isFull(found)) {
+                        found.add(message);
+                    }
+                });
             } else {
                 next = search(stream, start, request.text("text"), found);
             }
             json.writeStringField(
-                    "next", found.size() > LENGTH ? found.remove(LENGTH).id().toString() : next);
+                    "next", isFull(found) ? found.remove(found.size() - 1).id().toString() : next);
             StreamJson.objects(json, "messages", found, message -> StreamJson.message(json, message));
         });
+    }
+
+    /** The last message then starts the next page. */
+    private static boolean isFull(List<Message> found) {
+        return found.size() > LENGTH
+                || found.stream().mapToLong(Message::bytes).sum() > QuorumLogClient.MAX_PAYLOAD_BYTES;
     }
 
     /** Returns the ID at which to continue; null at the stream's start. */
@@ -181,14 +191,14 @@ final class StreamPages {
             String before = next[0];
             stream.backward(before, "-", text.isEmpty() ? LENGTH + 1 : SEARCH_STEP, message -> {
                 next[0] = message.id().previous().toString();
-                if (found.size() <= LENGTH && message.fields().stream().anyMatch(filter)) {
+                if (!isFull(found) && message.fields().stream().anyMatch(filter)) {
                     found.add(message);
                 }
             });
             if (next[0].equals(before)) {
                 return null;
             }
-        } while (found.size() <= LENGTH && System.nanoTime() - beganNs < SEARCH_NS);
+        } while (!isFull(found) && System.nanoTime() - beganNs < SEARCH_NS);
         return next[0];
     }
 

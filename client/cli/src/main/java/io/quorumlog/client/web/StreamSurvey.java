@@ -28,7 +28,7 @@ final class StreamSurvey {
     private static final long SLICE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Few enough that the replies fit into memory if each has a large message. */
-    private static final int READS_AT_ONCE = 50;
+    private static final int READS_AT_ONCE = 8;
 
     /** A stream's figures. They do not change once it is in a {@link Result}. */
     static final class Row {

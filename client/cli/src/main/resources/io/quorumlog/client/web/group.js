@@ -72,8 +72,8 @@ export class GroupView {
         return messageRow(id, delivery.message, make('span', {}, ...holder(delivery)), this.#button({
             verb: 'Acknowledge', subject: id, consequence: 'It counts as processed, and this group does not get it again.',
             run: () => this.#source.change('acknowledge', target),
-        }), this.#button({
-            verb: 'Claim', subject: id, input: 'For which consumer', consequence: 'That consumer gets it when it reads its own pending messages.',
+        }), !delivery.message ? '' : this.#button({
+            verb: 'Claim', subject: id, input: 'For which consumer', consequence: 'That consumer gets it when it reads its own pending messages, unless a policy redelivers it first. Its delivery count starts again.',
             run: typed => this.#source.change('claim', {...target, consumer: utf8(typed)}),
         }));
     }

@@ -26,7 +26,7 @@ export function lagChart({history, lag, pending}, width) {
     return [
         make('p', {class: 'foot'}, make('span', {}, make('i', {class: 'key'}), 'Lag ', make('b', {}, whole.format(lag))),
             make('span', {}, make('i', {class: 'key pending'}), 'Pending ', make('b', {}, whole.format(pending)))),
-        draw('svg', {role: 'img', 'aria-label': `The lag was ${history[0].lag} at ${clock(history[0].at)}, and is ${lag} now`},
+        draw('svg', {viewBox: `0 0 ${width} 132`, role: 'img', 'aria-label': `The lag was ${history[0].lag} at ${clock(history[0].at)}, and is ${lag} now`},
             ...lines.flatMap(value => [draw('line', {class: 'grid', x1: 0, x2: right, y1: y(value), y2: y(value)}),
                 draw('text', {class: 'axis', x: right + 6, y: y(value) + 4}, compact.format(value))]),
             draw('text', {class: 'axis', x: 0, y: BOTTOM + 18}, clock(start)),
