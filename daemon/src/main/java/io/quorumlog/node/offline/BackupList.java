@@ -2,12 +2,12 @@ package io.quorumlog.node.offline;
 
 import static io.quorumlog.node.offline.OfflineTask.line;
 
-import io.quorumlog.codec.backup.Chain;
-import io.quorumlog.codec.backup.ChainReader;
+import io.quorumlog.backup.Chain;
+import io.quorumlog.backup.ChainReader;
+import io.quorumlog.backup.FileErrors;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
-import io.quorumlog.codec.text.FileErrors;
 import io.quorumlog.log.format.StorageException;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.stream.index.StreamRow;

@@ -2,13 +2,13 @@ package io.quorumlog.node.offline;
 
 import static io.quorumlog.node.offline.OfflineTask.line;
 
-import io.quorumlog.codec.backup.Chain;
-import io.quorumlog.codec.backup.ChainReader;
+import io.quorumlog.backup.Chain;
+import io.quorumlog.backup.ChainReader;
+import io.quorumlog.backup.FileErrors;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.codec.text.FileErrors;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;

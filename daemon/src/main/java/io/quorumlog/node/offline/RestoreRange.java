@@ -1,8 +1,8 @@
 package io.quorumlog.node.offline;
 
-import io.quorumlog.codec.backup.Batches;
-import io.quorumlog.codec.backup.Chain;
-import io.quorumlog.codec.backup.ChainReader;
+import io.quorumlog.backup.Batches;
+import io.quorumlog.backup.Chain;
+import io.quorumlog.backup.ChainReader;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;

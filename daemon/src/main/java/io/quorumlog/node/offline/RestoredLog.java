@@ -1,6 +1,6 @@
 package io.quorumlog.node.offline;
 
-import io.quorumlog.codec.backup.Batches;
+import io.quorumlog.backup.Batches;
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;

@@ -1,12 +1,12 @@
 package io.quorumlog.client.cli;
 
+import io.quorumlog.backup.FileErrors;
+import io.quorumlog.backup.ProgressLine;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.QuorumLogException;
 import io.quorumlog.client.internal.AccessOptions;
 import io.quorumlog.client.internal.PasswordPrompt;
 import io.quorumlog.client.streams.StreamException;
-import io.quorumlog.codec.text.FileErrors;
-import io.quorumlog.codec.text.ProgressLine;
 import io.quorumlog.tls.TlsFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;

@@ -4,13 +4,13 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorumlog.backup.Batches;
+import io.quorumlog.backup.Chain;
+import io.quorumlog.backup.ChainReader;
+import io.quorumlog.backup.FileErrors;
+import io.quorumlog.backup.ProgressLine;
 import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.ServerAddress;
-import io.quorumlog.codec.backup.Batches;
-import io.quorumlog.codec.backup.Chain;
-import io.quorumlog.codec.backup.ChainReader;
-import io.quorumlog.codec.text.FileErrors;
-import io.quorumlog.codec.text.ProgressLine;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.quorumlog.codec.backup.Batches;
-import io.quorumlog.codec.backup.Chain;
+import io.quorumlog.backup.Batches;
+import io.quorumlog.backup.Chain;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

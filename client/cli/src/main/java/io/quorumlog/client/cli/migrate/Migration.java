@@ -2,6 +2,7 @@ package io.quorumlog.client.cli.migrate;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.quorumlog.backup.ProgressLine;
 import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.internal.ReplyParser;
 import io.quorumlog.client.streams.MessageId;
@@ -9,7 +10,6 @@ import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
-import io.quorumlog.codec.text.ProgressLine;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Path;

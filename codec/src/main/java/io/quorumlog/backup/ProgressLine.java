@@ -1,4 +1,4 @@
-package io.quorumlog.codec.text;
+package io.quorumlog.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.NullMarked;
 
 /** One line on standard error that is overwritten, if that is a terminal. */
-@NullMarked
 public final class ProgressLine implements AutoCloseable {
     private static final long PAUSE_NS = 200_000_000;
     private static final String ERASE = "\r\033[K";

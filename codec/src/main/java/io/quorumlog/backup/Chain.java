@@ -1,4 +1,4 @@
-package io.quorumlog.codec.backup;
+package io.quorumlog.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

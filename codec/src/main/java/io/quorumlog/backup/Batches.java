@@ -1,4 +1,4 @@
-package io.quorumlog.codec.backup;
+package io.quorumlog.backup;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 

@@ -1,13 +1,11 @@
-package io.quorumlog.codec.text;
+package io.quorumlog.backup;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import org.jspecify.annotations.NullMarked;
 
 /** The JDK's messages for these failures name only the file. */
-@NullMarked
 public final class FileErrors {
     private FileErrors() {}
 

@@ -1,4 +1,4 @@
-package io.quorumlog.codec.backup;
+package io.quorumlog.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,7 +1,5 @@
-package io.quorumlog.codec.backup;
+package io.quorumlog.backup;
 
-import io.quorumlog.codec.text.FileErrors;
-import io.quorumlog.codec.text.ProgressLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
