@@ -61,8 +61,8 @@ class GroupCommandsTest {
         assertEquals(
                 "-NOGROUP No such key 's' or consumer group 'h' in XREADGROUP with GROUP option",
                 member.ask("XREADGROUP GROUP h a STREAMS s >"));
-        assertTrue(member.ask("XGROUP HELP").startsWith("*10 +XGROUP CREATE"));
-        assertTrue(member.ask("XINFO HELP").startsWith("*6 +XINFO STREAM"));
+        assertTrue(member.ask("XGROUP HELP").startsWith("*12 +XGROUP CREATE"));
+        assertTrue(member.ask("XINFO HELP").startsWith("*8 +XINFO STREAM"));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import java.util.stream.Stream;
 import static io.quorumlog.replica.GroupReplies.adds;
 import static io.quorumlog.replica.GroupReplies.ids;
 import static io.quorumlog.replica.GroupReplies.range;
@@ -133,7 +134,9 @@ class RequestWorkTest {
         // The first group starts a lag survey, which would read nodes. The next survey is a second later.
         member.ask("XGROUP CREATE empty g 0 MKSTREAM");
         member.ask(names.stream()
-                .map(name -> "XGROUP CREATE " + name + " g " + (100 * name + 14))
+                
+// Unlike CREATE with an ID, this reads no index node.
+.flatMap(name -> Stream.of("XGROUP CREATE " + name + " g 0", "XCLAIM " + name + " g c 0 1 LASTID " + (100 * name + 14)))
                 .toArray(String[]::new));
     }
 

@@ -889,7 +889,7 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
-            "list.oldest(slot) < target",
+            "!isReserved || list.oldest(slot) < target",
             "true"),
     CLEANER_THAT_NEVER_MOVES(
             "56",
