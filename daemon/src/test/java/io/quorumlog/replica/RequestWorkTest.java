@@ -1,6 +1,5 @@
 package io.quorumlog.replica;
 
-import java.util.stream.Stream;
 import static io.quorumlog.replica.GroupReplies.adds;
 import static io.quorumlog.replica.GroupReplies.ids;
 import static io.quorumlog.replica.GroupReplies.range;
@@ -14,6 +13,7 @@ import io.quorumlog.table.TableLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,9 +134,10 @@ class RequestWorkTest {
         // The first group starts a lag survey, which would read nodes. The next survey is a second later.
         member.ask("XGROUP CREATE empty g 0 MKSTREAM");
         member.ask(names.stream()
-                
-// Unlike CREATE with an ID, this reads no index node.
-.flatMap(name -> Stream.of("XGROUP CREATE " + name + " g 0", "XCLAIM " + name + " g c 0 1 LASTID " + (100 * name + 14)))
+
+                // Unlike CREATE with an ID, this reads no index node.
+                .flatMap(name -> Stream.of(
+                        "XGROUP CREATE " + name + " g 0", "XCLAIM " + name + " g c 0 1 LASTID " + (100 * name + 14)))
                 .toArray(String[]::new));
     }
 

@@ -43,6 +43,9 @@ public final class XReadGroup extends StreamsRead {
 
     private static final int STEPS_PER_PART = 100;
 
+    /** Each part may search the log for an index node. */
+    private static final int PARTS_PER_SLICE = 128;
+
     /** As the count of a part: it is a message's last allowed delivery. */
     private static final int LAST_DELIVERY = -1;
 
@@ -265,7 +268,9 @@ public final class XReadGroup extends StreamsRead {
     private Outcome runSlice(final ReplyPlan planned) {
         final long end = streams.work().endOfSlice();
         for (; position < sources.size(); position++) {
-            if (streams.work().steps() >= end || (changes > 0 && !streams.work().mayRead())) {
+            if (streams.work().steps() >= end
+                    || changes >= PARTS_PER_SLICE
+                    || (changes > 0 && !streams.work().mayRead())) {
                 return Outcome.YIELD;
             }
             final Source source = sources.get(position);
