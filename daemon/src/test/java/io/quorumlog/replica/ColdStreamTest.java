@@ -45,8 +45,8 @@ class ColdStreamTest {
     void lagsAreSpreadOverIterationsAlsoInALaterRequest() {
         for (int i = 1; i <= 32; i++) {
             member.ask("XGROUP CREATE empty g" + i + " 0 MKSTREAM", "XGROUP CREATE rare g" + (10 + i) + " 0");
-// Unlike CREATE with an ID, this reads no index node.
-member.ask("XCLAIM rare g" + (10 + i) + " c 0 9999 LASTID " + 18 * i);
+            // Unlike CREATE with an ID, this reads no index node.
+            member.ask("XCLAIM rare g" + (10 + i) + " c 0 9999 LASTID " + 18 * i);
         }
         member.ask("XINFO GROUPS empty");
         member.stream.dropPageCache();

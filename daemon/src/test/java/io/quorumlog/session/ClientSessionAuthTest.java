@@ -100,7 +100,10 @@ class ClientSessionAuthTest {
             Command.XCFGSET,
             Command.XGROUP,
             Command.XREADGROUP,
-            Command.XACK, Command.XNACK, Command.XACKDEL, Command.XDELEX,
+            Command.XACK,
+            Command.XNACK,
+            Command.XACKDEL,
+            Command.XDELEX,
             Command.XCLAIM,
             Command.XAUTOCLAIM,
             Command.DEL,
@@ -117,7 +120,8 @@ class ClientSessionAuthTest {
             Command.REPLACE,
             Command.TRIM,
             Command.FLUSHDB,
-            Command.RECORDS, Command.FLUSHALL);
+            Command.RECORDS,
+            Command.FLUSHALL);
 
     private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);
     private final Sessions sessions = FakeClient.sessions(log);

@@ -509,7 +509,7 @@ public class FakeLog implements Consensus, LogView, Admin {
 
     @Override
     public LogRecord nextEntry(final EntryCursor cursor, final boolean isVerified) {
-        throw new UnsupportedOperationException("ALL is tested with real replicas");
+        return new LogRecord(); // The contents of ALL and RECORDS are tested with real replicas.
     }
 
     @Override

@@ -244,7 +244,7 @@ class BackupIT {
         cluster.wipe(2);
         cluster.wipe(3);
         final String section = Files.readString(Version.ROOT.resolve("docs/operate/kubernetes.md"))
-                .replaceFirst("(?s).*## Recover from a lost majority(.*?)\n## .*", "$1");
+                .replaceFirst("(?s).*## Recover from a lost majority(.*?)(\n## .*|\\z)", "$1");
         final String script = section.lines()
                 .map(String::strip)
                 .filter(line -> line.matches("(kubectl exec|\\w+=).*"))

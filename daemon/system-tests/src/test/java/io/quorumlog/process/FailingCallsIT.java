@@ -113,7 +113,7 @@ final class FailingCallsIT {
             final NodeProcess node = cluster.node(victim);
             final Path[] files =
                     Commands.filesBelow(cluster.dataDir(victim), LOG_FILES).toArray(Path[]::new);
-            try (SystemCallFaults disk = SystemCallFaults.inject(node, "pread64", "error=EIO", files);
+            try (SystemCallFaults disk = SystemCallFaults.inject(node, "pread64,preadv2", "error=EIO", files);
                     RespClient client = cluster.client(victim)) {
                 client.send("READ", 1);
                 assertEquals(1, node.awaitExit(), node::output);
