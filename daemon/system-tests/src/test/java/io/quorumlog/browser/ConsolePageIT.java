@@ -410,6 +410,7 @@ final class ConsolePageIT {
         assertThat(page.locator("#stream-list li").first()).containsText("ordersLength 34Lag 8Pending 1");
         inspect("streams");
         page.locator("#stream-sort").selectOption("name");
+        assertThat(page.locator("#stream-list li").first()).containsText("events-0");
         link("More streams").click();
         link("orders").click();
         final Locator messages = page.locator("#message-list li");
@@ -528,12 +529,19 @@ final class ConsolePageIT {
                 || b.y + b.height <= a.y + room;
     }
 
-    @Test
-    void everythingIsReachedByKeyboardAndHasAName() {
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "log"})
+    void everythingIsReachedByKeyboardAndHasAName(final String view) {
+        page.navigate(page.url() + "?view=" + view);
         // The charts and their buttons appear with the first measured append.
         ProcessCluster.untilTrue(
-                "the charts",
-                () -> client.append(bytes("x")) > 0 && page.locator("#curves").isVisible());
+                "all controls",
+                () -> client.append(bytes("x")) > 0
+                        && page.locator(view.equals("log") ? "#entries .entry >> nth=9" : "#curves")
+                                .isVisible());
+        // Without updates, no control comes or goes during the test.
+        isFailureExpected = true;
+        hide(true);
         final Set<String> reached = new LinkedHashSet<>();
         page.locator("body").press("Tab");
         final Locator focused = page.locator("*:focus");
@@ -542,7 +550,7 @@ final class ConsolePageIT {
         }
 
         final Locator controls = page.locator(
-                "button:visible, textarea:visible, select:visible, input[type=search]:visible, input[type=checkbox]:visible, input:checked");
+                "button:visible, textarea:visible, select:visible, input[type=search]:visible, input[type=checkbox]:visible, input:checked:visible");
         for (final Locator control : controls.all()) {
             final String name = nameOf(control);
             assertTrue(reached.contains(name), () -> name + " is not among " + reached);
