@@ -38,3 +38,9 @@ test('the newest change is dated by the first node that reported it, unless that
     const restart = ['start term=2 last=10@2 blank=no', 'members index=10 voters=2,3 learners='];
     assert.equal(lastChange(restart.map((text, i) => ({node: 2, number: i + 1, micros: i, text}))), undefined);
 });
+
+test('a log that has only streams is not shown as empty', () => {
+    const cluster = new Cluster({members: [{id: 1, answers: true, role: 'leader', first: 1, last: 300, commit: 300, lastClient: 0}]});
+
+    assert.equal(memberView(cluster, 0).members[0].detail, '300');
+});

@@ -15,7 +15,7 @@ const share = behind => behind <= 0 ? 1 : Math.max(0.08, 0.96 - 0.11 * Math.log1
  * @returns {import('./ring.js').Shown}
  */
 function memberNow(m, cluster, rate) {
-    const {longest, lastClient} = cluster;
+    const {longest} = cluster;
     const id = keyOf(m);
     if (!m.answers) {
         return {
@@ -28,7 +28,7 @@ function memberNow(m, cluster, rate) {
         const percent = cluster.progress(m);
         return {id, look: role, word: role, detail: `${percent}%`, has: percent / 100, committed: percent / 100};
     }
-    if (!lastClient) {
+    if (!longest) {
         return {id, look: role, word: role, detail: 'empty log', has: 0, committed: 0};
     }
     const behind = longest - m.last;

@@ -96,9 +96,6 @@ export class Story {
                 more: voters.length === 2 ? 'Two voters tolerate no failure. Add a third member.' : invite, offers: [...newest ? [watch] : [], ...kill],
             };
         }
-        if (!cluster.lastClient) {
-            return {text: 'Every member is ready, and the log is empty.', more: '', offers: []};
-        }
         return newest
             ? {text: `Node ${newest.winner} was elected in ${took(newest.micros)}, ${ago(age)}.`, more: invite, offers: [watch, ...kill]}
             : {text: `Node ${leader.id} is the leader.`, more: invite, offers: kill};
