@@ -179,4 +179,30 @@ class CompactionTest {
             member.restart();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s", "s MAXLEN 30000"})
+    void estimateReadsNoOldNodesWhileAStreamIsOnlyAppendedToOrTrimmed(final String arguments) {
+        add(30_000, i -> "s" + SMALL);
+        member.idle(30);
+        final long before = member.stream.diskReads();
+        for (int second = 0; second < 10; second++) {
+            member.stream.dropPageCache();
+            add(1, i -> arguments + SMALL);
+            member.idle(2);
+        }
+        final long reads = member.stream.diskReads() - before;
+        assertTrue(reads < 200, reads + " reads");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XDEL s ", "XTRIM s MINID "})
+    void estimateFollowsTheRemovalOfMessagesThatItHasFoundLive(final String removal) {
+        add(1000, i -> "s " + (i + 1) + " f " + "v".repeat(5000));
+        member.idle(10);
+        final long live = figure("live_bytes");
+        IntStream.range(2, 500).forEach(id -> member.number(removal + id));
+        member.idle(10);
+        assertEquals(0.5, (double) figure("live_bytes") / live, 0.05);
+    }
 }

@@ -11,6 +11,7 @@ import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamReader;
+import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -42,6 +43,11 @@ public final class LogSamples {
 
         byte kind;
         boolean isLive;
+
+        // As of the last search of the stream's index. The number is 0 if there was none.
+        long streamNumber;
+        long rank;
+        long unindexed;
     }
 
     private final ReplicaLog log;
@@ -84,7 +90,10 @@ public final class LogSamples {
         if (commitIndex > log.baseIndex() && log.termAt(commitIndex) != term) {
             // The new leader may have replaced deletions.
             term = log.termAt(commitIndex);
-            samples.forEach(sample -> sample.isLive = RecordKind.isMessageOrCopy(sample.kind));
+            for (final Sample sample : samples) {
+                sample.isLive = RecordKind.isMessageOrCopy(sample.kind);
+                sample.streamNumber = 0;
+            }
             checked = 0;
         }
         final LogOffsets offsets = log.offsets();
@@ -126,6 +135,7 @@ public final class LogSamples {
     /** Nodes, and a move's rows, count as the message before them, because moving that would write them again. */
     private void read(final Sample sample, final long index) {
         sample.index = index;
+        sample.streamNumber = 0;
         sample.kind = RecordKind.TABLE;
         sample.isLive = false;
         boolean isNode = true;
@@ -160,10 +170,22 @@ public final class LogSamples {
         if (!streams.find(sample.name, 0, sample.nameLength) || streams.row().oldestIndex > sample.index) {
             return false;
         }
-        streams.index().readRoot(streams.row(), tree.root);
+        final StreamRow stream = streams.row();
+        final long unindexed = stream.entriesAdded - stream.length - stream.trimmed;
+        // A rank holds until a message leaves the index, and the cleaner moves only trimmed entries.
+        if (sample.streamNumber == stream.number
+                && sample.unindexed == unindexed
+                && sample.index >= log.nextFirstIndex()) {
+            return sample.rank >= stream.trimmed;
+        }
+        streams.index().readRoot(stream, tree.root);
         try {
-            final long rank = tree.withTrimmed(streams.row().trimmed).rankFrom(sample.id);
-            return rank < tree.end() && tree.find(rank) == sample.index;
+            final long rank = tree.withTrimmed(stream.trimmed).rankFrom(sample.id);
+            final boolean isFound = rank < tree.end() && tree.find(rank) == sample.index;
+            sample.streamNumber = stream.number;
+            sample.rank = rank;
+            sample.unindexed = unindexed;
+            return isFound;
         } catch (DamagedLogException e) {
             return true;
         }
