@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -228,5 +230,30 @@ class DiskAdmissionTest {
         cluster.run(RECLAIM_MS);
         assertTrue(untilRefused(i -> "XTRIM small MAXLEN " + (4999 - i)).endsWith("must remove half of a stream"));
         write(1, "XTRIM small MAXLEN 1");
+    }
+
+    @Test
+    void largeDiskThatIsLowGetsNoExtraCheckpoints() {
+        final int diskKib = 100 << 20;
+        start("off", diskKib, diskKib, diskKib);
+        for (int i = 0; i < 600; i++) {
+            leader.ask("XADD " + "s".repeat(200) + i + " * f v");
+        }
+        final int usual = checkpointsUnderLoad();
+        cluster.members.forEach(each -> each.disk.otherBytes = each.disk.size / 5 * 4);
+        final int whenLow = checkpointsUnderLoad();
+        find("(is running low)", leader.environment.notices());
+        assertTrue(usual > 1 && whenLow <= usual + 1, whenLow + " checkpoints instead of " + usual);
+    }
+
+    private int checkpointsUnderLoad() {
+        cluster.run(RECLAIM_MS);
+        final Set<Long> starts = new HashSet<>();
+        for (int i = 0; i < 200; i++) {
+            leader.ask(Collections.nCopies(50, CAPPED).toArray(String[]::new));
+            cluster.run(5);
+            starts.add(leader.log.checkpointStart());
+        }
+        return starts.size();
     }
 }
