@@ -67,6 +67,7 @@ final class LargeRecords extends ReaderThreads.Read implements AutoCloseable {
     private void read(final long position, final int length) {
         final OpenFiles.File file = files.get(RecordStream.file(position));
         fills += length / ReadCache.EXTENT_BYTES;
+        threads.reopenIfRecent(file, position);
         currentPosition = length > current.buffer.capacity() ? RecordStream.NONE : currentPosition;
         final int cached = file.readCached(RecordStream.offset(position), current.ensure(length).buffer, length);
         final boolean defers = threads.mustDefer(file, position);

@@ -32,9 +32,6 @@ final class OpenFiles {
                             ? 8 + (system.getMaxFileDescriptorCount() - 1024) / 32
                             : 0));
 
-    /** More than one search visits. With fewer, it could close its own files forever. */
-    private static final int MANY_FILES = 64;
-
     /** One file. Only {@link #read} may run on other threads. */
     final class File {
         private final int number;
@@ -89,7 +86,12 @@ final class OpenFiles {
         }
 
         boolean showsCache() {
-            return showsCache && (cached != null || MAX_FILES >= MANY_FILES);
+            return showsCache;
+        }
+
+        /** Whether it is not open, and no reader thread is about to open it. */
+        boolean isClosed() {
+            return cached == null && users == 1;
         }
 
         void retain() {

@@ -142,6 +142,7 @@ final class ReadCache implements AutoCloseable {
         final int behind = count(page - PAGE_BYTES, -PAGE_BYTES, EXTENT_PAGES, true);
         int count = missing(page, Math.max(Math.max(LEAST_PAGES, neededPages), behind), settledEnd);
         fills++;
+        threads.reopenIfRecent(file, page);
         int length = file.readCached(RecordStream.offset(page), own.buffer, count * PAGE_BYTES) & -PAGE_BYTES;
         if (length > 0) {
             count = length / PAGE_BYTES;

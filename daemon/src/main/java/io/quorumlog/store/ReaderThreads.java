@@ -68,6 +68,16 @@ final class ReaderThreads {
         return reads.isDeferring() && (file.showsCache() || !recent.contains(position));
     }
 
+    /**
+     * Opens a file again if a thread has just read this position, so that the system still has its inode. A step that needs more files
+     * than stay open would otherwise never end.
+     */
+    void reopenIfRecent(final OpenFiles.File file, final long position) {
+        if (file.isClosed() && recent.contains(position)) {
+            file.open();
+        }
+    }
+
     /** Starts an iteration for a reader that waits for no read. */
     void wakeUp() {
         wakeUp.run();

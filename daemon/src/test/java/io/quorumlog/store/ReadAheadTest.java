@@ -71,6 +71,10 @@ class ReadAheadTest {
         try (FileForce force = new FileForce(directory)) {
             force.forceFile(FileCycle.FIRST);
         }
+        evict();
+    }
+
+    private void evict() {
         try (AdvisedFile advised = new AdvisedFile(path)) {
             await("file let go").until(() -> {
                 advised.doNotNeed(0, 0);
@@ -114,6 +118,26 @@ class ReadAheadTest {
                     () -> waits + " waits");
             final long ahead = PageCache.bytesOf(path) - before - walked;
             assertTrue(ahead <= most, () -> ahead + " bytes");
+        }
+    }
+
+    /** Otherwise a step that needs more files than stay open would be repeated forever. */
+    @Test
+    void recordThatWasJustLoadedNeedsNoThreadAfterItsFileWasClosed() throws IOException {
+        writeAFileAndLetItGo(PAYLOAD_BYTES);
+        try (ClosedFiles files = new ClosedFiles(directory, 4 * ReadCache.EXTENT_BYTES)) {
+            for (int record = 100; record < offsets.size(); record += 100) {
+                read(files, record);
+            }
+            files.closeBefore(Integer.MAX_VALUE);
+            waits = 0;
+            read(files, 100);
+            assertEquals(0, waits);
+
+            files.closeBefore(Integer.MAX_VALUE);
+            evict();
+            read(files, 200);
+            assertEquals(1, waits);
         }
     }
 }
