@@ -164,4 +164,47 @@ class MigrationIT {
             assertEquals(71L, client.call("XLEN", "b"));
         }
     }
+
+    @Test
+    void finishConcernsOnlyTheStreamsThatMatch() throws IOException {
+        try (RedisServer redis = new RedisServer(RedisServer.REDIS_8, cluster.directory());
+                RespClient source = redis.client();
+                RespClient target = cluster.client(1)) {
+            Stream.of("a1", "b1", "b2", "c1").forEach(key -> source.call("XADD", key, 1, "f", "v"));
+            copy("import", redis.url(), "--prefix", "[x]").expect(0, "copied 4 new");
+            source.call("DEL", "a1", "b2");
+            copy("import", redis.url(), "--prefix", "[x]", "--match", "b*", "--finish")
+                    .expect(0, "copies of 1 streams");
+            assertEquals(List.of(1L, 0L), List.of(target.call("XLEN", "[x]a1"), target.call("XLEN", "[x]b2")));
+            copy("import", redis.url(), "--prefix", "[x]", "--match", "typo", "--finish")
+                    .expect(1, "no stream");
+
+            source.call("DEL", "b1");
+            copy("import", redis.url(), "--prefix", "[x]", "--match", "[bc]*", "--finish")
+                    .expect(0, "an earlier run has finished");
+            assertEquals(1L, target.call("XLEN", "[x]b1"));
+        }
+    }
+
+    @Test
+    void sourceThatRestartedWithoutItsDataIsNotMirrored() throws IOException {
+        try (RedisServer redis = new RedisServer(RedisServer.REDIS_8, cluster.directory());
+                RespClient target = cluster.client(1)) {
+            try (RespClient source = redis.client()) {
+                Stream.of("a", "b", "c").forEach(key -> source.call("XADD", key, 1, "f", "v"));
+            }
+            copy("import", redis.url()).expect(0, "copied 3 new");
+            redis.restart();
+            try (RespClient source = redis.client()) {
+                source.call("XADD", "b", 2, "f", "v");
+                source.call("XGROUP", "CREATE", "c", "g", "$", "MKSTREAM");
+            }
+            for (final String key : List.of("a", "b", "c")) {
+                copy("import", redis.url(), "--finish").expect(1, "may have lost messages of '" + key + "'");
+                assertEquals("[[1-0, [f, v]]]", target.call("XRANGE", key, 1, 1).toString());
+                target.call("DEL", key);
+            }
+            copy("import", redis.url(), "--finish").expect(0, "the same 2 streams");
+        }
+    }
 }

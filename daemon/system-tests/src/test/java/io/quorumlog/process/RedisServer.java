@@ -17,7 +17,9 @@ final class RedisServer implements AutoCloseable {
     static final Path REDIS_8 = Version.ROOT.resolve("target/libraries/redis8/bin/redis-server");
     static final Path VALKEY = Version.ROOT.resolve("target/libraries/valkey/bin/valkey-server");
 
-    private final Process process;
+    private final ProcessBuilder builder;
+    private final Path log;
+    private Process process;
     private final int port = FreePorts.nextRun(1);
 
     RedisServer(final Path directory, final String... options) throws IOException {
@@ -27,15 +29,24 @@ final class RedisServer implements AutoCloseable {
     RedisServer(final Path program, final Path directory, final String... options) throws IOException {
         assertTrue(Files.isExecutable(program), "install " + program + ", as .ci/run does");
         final Path server = Files.createSymbolicLink(directory.resolve("redis-server"), program);
-        final Path log = directory.resolve("redis.log");
+        log = directory.resolve("redis.log");
         final List<String> command =
                 new ArrayList<>(List.of(server.toString(), "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
         command.addAll(List.of(options));
-        process = new ProcessBuilder(command)
+        builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+                .redirectOutput(log.toFile());
+        start();
+    }
+
+    void restart() throws IOException {
+        close();
+        start();
+    }
+
+    private void start() throws IOException {
+        process = builder.start();
         try {
             ProcessCluster.untilTrue(
                     "Redis to start",

@@ -15,7 +15,10 @@ import java.net.URLEncoder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -24,8 +27,15 @@ import java.util.TreeMap;
  */
 final class CopyState implements AutoCloseable {
     private static final String FINISHED = "finished";
+    private static final String SOURCE_RUN = "source-run";
 
     final Map<String, MessageId> streams = new TreeMap<>();
+
+    /** Another run would undo the target's changes to these. */
+    final Set<String> finished = new HashSet<>();
+
+    /** Every {@code run_id} that the source has had. */
+    private final Set<String> sourceRuns = new HashSet<>();
 
     private final Path path;
     private final FileChannel file;
@@ -66,26 +76,41 @@ final class CopyState implements AutoCloseable {
     }
 
     private void read(String line) throws IOException {
-        if (line.equals(FINISHED)) {
-            throw new IOException(
-                    path + " says that this copy is finished; another run would undo the target's changes since");
-        }
-        String[] words = line.split(" ", -1);
-        MessageId id = MessageId.parse(words[0]);
-        if (words.length != 2 || id == null) {
+        final String[] words = line.split(" ", -1);
+        final MessageId id = MessageId.parse(words[0]);
+        if (words.length != 2 || (id == null && !Set.of(FINISHED, SOURCE_RUN).contains(words[0]))) {
             throw new IOException(path + " is damaged");
         }
-        streams.put(URLDecoder.decode(words[1], ISO_8859_1), id);
+        final String name = URLDecoder.decode(words[1], ISO_8859_1);
+        if (id != null) {
+            streams.put(name, id);
+        } else {
+            (words[0].equals(FINISHED) ? finished : sourceRuns).add(name);
+        }
+    }
+
+    private void append(final String word, final String name) {
+        unsaved.append(word + " " + URLEncoder.encode(name, ISO_8859_1) + "\n");
+    }
+
+    void addSourceRun(final String runId) {
+        if (sourceRuns.add(runId)) {
+            append(SOURCE_RUN, runId);
+        }
+    }
+
+    boolean hasSourceRestarted() {
+        return sourceRuns.size() > 1;
     }
 
     void set(String stream, MessageId id) {
         if (!id.equals(streams.put(stream, id))) {
-            unsaved.append(id + " " + URLEncoder.encode(stream, ISO_8859_1) + "\n");
+            append(id.toString(), stream);
         }
     }
 
-    void finish() {
-        unsaved.append(FINISHED + "\n");
+    void finish(final List<String> names) {
+        names.forEach(name -> append(FINISHED, name));
         save();
     }
 

@@ -43,6 +43,7 @@ public final class Migration {
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
     private boolean isSourceEmpty;
+    private long finishedEarlier;
     private long deletedStreams;
     private long lostPolicies;
     private long visited;
@@ -100,7 +101,7 @@ public final class Migration {
             }
             retry(() -> summary.addAll(flushAndListOmissions(finishes)));
             if (finishes) {
-                state.finish();
+                state.finish(all);
             }
         }
         return summary;
@@ -108,22 +109,25 @@ public final class Migration {
 
     private void scan(CopyState state) throws IOException {
         names.clear();
-        String cursor = "0";
-        do {
-            List<Reply> page = source.list("SCAN", cursor, "MATCH", pattern, "COUNT", 1000, "TYPE", "stream");
-            cursor = Server.text(page.get(0));
-            StreamReplies.array(page.get(1), 0).forEach(name -> names.add(Server.text(name)));
-        } while (!cursor.equals("0"));
+        names.addAll(source.streams(pattern));
         isSourceEmpty = names.isEmpty();
-        // A copied stream that only fails to match is left alone.
-        for (String name : state.streams.keySet()) {
-            if (!names.contains(name) && copier(name).source().counters() == null) {
-                names.add(name);
-            }
-        }
+        // The source may have deleted a stream that was copied.
+        target.streams(prefix.replaceAll("[\\\\*?\\[]", "\\\\$0") + pattern).stream()
+                .map(key -> key.substring(prefix.length()))
+                .filter(state.streams::containsKey)
+                .forEach(names::add);
+        finishedEarlier = names.stream().filter(state.finished::contains).count();
+        names.removeAll(state.finished);
     }
 
-    private void checkNames(CopyState state, Path path) throws IOException {
+    private void checkNames(final CopyState state, final Path path) throws IOException {
+        if (names.isEmpty() && finishedEarlier > 0) {
+            throw new StreamException(
+                    path + " says that this copy is finished; another run would undo the target's changes since");
+        }
+        if (names.isEmpty() && !pattern.equals("*")) {
+            throw new StreamException("no stream on " + source.name + " matches " + Server.shown(pattern));
+        }
         for (String name : names) {
             String key = prefix + name;
             if (target.clusterId != null && key.length() > MessageEntry.MAX_NAME_LENGTH) {
@@ -168,6 +172,7 @@ public final class Migration {
 
     private void copyNew(List<String> some, CopyState state) throws IOException {
         List<Step> copies = new ArrayList<>();
+        state.addSourceRun(source.runId());
         for (String name : some) {
             StreamCopy stream = copier(name);
             MessageId after = ownLastId(name, state);
@@ -219,8 +224,19 @@ public final class Migration {
         StreamCopy stream = copier(name);
         ownLastId(name, state);
         RemoteStream.Counters wanted = stream.source().counters();
+        final RemoteStream.Counters found = stream.target().counters();
+        state.addSourceRun(source.runId());
+        if (state.hasSourceRestarted()
+                && found != null
+                && (wanted == null
+                        || found.added() > wanted.added()
+                        || found.lastId().isAfter(wanted.lastId()))) {
+            throw new StreamException(
+                    source.name + " has restarted, and may have lost messages of " + Server.shown(name)
+                            + "; keep the copy by leaving it out with --match, or delete it on the target");
+        }
         if (wanted == null) {
-            if (stream.target().counters() != null) {
+            if (found != null) {
                 if (isSourceEmpty) {
                     throw new StreamException(source.name + " has no streams left; if that is intended, delete "
                             + Server.shown(prefix + name) + " on the target yourself");
@@ -270,7 +286,10 @@ public final class Migration {
 
     private List<String> flushAndListOmissions(boolean finishes) throws IOException {
         List<String> lines = new ArrayList<>();
-        long others = StreamReplies.number(source.call("DBSIZE")) - names.size();
+        long others = StreamReplies.number(source.call("DBSIZE")) - names.size() - finishedEarlier;
+        if (finishedEarlier > 0) {
+            lines.add("not copied: " + finishedEarlier + " streams that an earlier run has finished");
+        }
         if (others > 0) {
             lines.add("not copied: " + others + " keys that are not streams, or do not match");
         }

@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -141,6 +143,22 @@ public final class Server implements AutoCloseable {
                 identify()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
+    }
+
+    /** Changes when a Redis restarts or fails over. */
+    String runId() {
+        return clusterId == null ? info.getOrDefault("run_id", "") : "";
+    }
+
+    Set<String> streams(final String pattern) throws IOException {
+        final Set<String> names = new HashSet<>();
+        String cursor = "0";
+        do {
+            final List<Reply> page = list("SCAN", cursor, "MATCH", pattern, "COUNT", 1000, "TYPE", "stream");
+            cursor = text(page.get(0));
+            StreamReplies.array(page.get(1), 0).forEach(key -> names.add(text(key)));
+        } while (!cursor.equals("0"));
+        return names;
     }
 
     String identity() {
