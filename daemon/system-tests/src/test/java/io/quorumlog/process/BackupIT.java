@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.backup.Chain;
 import io.quorumlog.certificates.TestCertificates;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.processes.FileTree;
@@ -262,5 +263,23 @@ class BackupIT {
         try (RespClient client = cluster.client(cluster.awaitLeader())) {
             assertEquals("2-0", client.call("XADD", "s", "IFLAST", 1, 2, "f", "v"));
         }
+    }
+
+    @Test
+    void resumedFullBackupNeverEndsBeforeTheNewestOne() throws IOException {
+        final int lagging = cluster.follower(start());
+        cluster.append("first");
+        backup().expect(0, "000001-");
+        final Path partial = Files.move(
+                Chain.list(Path.of(directory())).get(0), cluster.directory().resolve("partial"));
+        cluster.append("second");
+        cluster.awaitEqualLogs(1);
+        cluster.terminate(lagging);
+        cluster.append("third");
+        backup().expect(0, "000001-");
+        Files.move(partial, Path.of(directory(), "unfinished"));
+        cluster.killAll();
+        cluster.start(lagging);
+        backup("--stale").expect(1, "has newer entries than this node");
     }
 }

@@ -95,7 +95,12 @@ public final class Backup {
             newest = chains.isEmpty() ? null : Chain.read(chains.get(chains.size() - 1));
             boolean isSame = newest == null || newest.clusterId().equals(clusterId);
             Chain last = Files.exists(unfinished.resolve(Chain.MANIFEST)) ? Chain.read(unfinished) : newest;
-            if (!isFull && isSame && last != null && last.clusterId().equals(clusterId)) {
+            final boolean goesBack = newest != null && newest.completeIndex() > commitIndex;
+            if (!isFull
+                    && isSame
+                    && !goesBack
+                    && last != null
+                    && last.clusterId().equals(clusterId)) {
                 for (int i = 0; i < last.segments().size(); i++) {
                     last.checkSize(i);
                 }
