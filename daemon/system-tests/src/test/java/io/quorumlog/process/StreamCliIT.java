@@ -3,6 +3,7 @@ package io.quorumlog.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +130,22 @@ final class StreamCliIT {
             shell.end();
             assertLinesMatch(
                     dialog.stream().flatMap(step -> step.stream().skip(1)).toList(), shell.lines());
+        }
+    }
+
+    @Test
+    void requeueKeepsADeadLetterWhoseOriginalMayBeTrimmed() throws IOException {
+        cluster.startAll();
+        cluster.awaitLevel(6);
+        try (RespClient client = cluster.client(1)) {
+            List.of(1, 2).forEach(id -> client.call("XADD", "s", "MAXLEN", 1, id, "f", "v"));
+            client.call("XGROUP", "CREATE", "s", "g", 0);
+            client.call("XGROUP", "POLICY", "s", "g", "REDELIVER", 600_000, "MAXDELIVER", 3, "DEADLETTER", "dead");
+            final Object delivery = client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
+            client.call("XNACK", "s", "g", "FATAL", "IDS", 1, 2);
+            ToolRun.client(cluster, "", "requeue", "dead").expect(1, "once it is processed");
+            assertEquals(1L, client.call("XLEN", "dead"));
+            assertEquals(delivery, client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">"));
         }
     }
 }

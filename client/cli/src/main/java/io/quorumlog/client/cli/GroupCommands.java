@@ -83,7 +83,7 @@ final class GroupCommands {
             }
         });
         if (left[0] > 0) {
-            throw new StreamException("messages that were not requeued: " + left[0]);
+            throw new StreamException("dead letters that remain: " + left[0]);
         }
     }
 

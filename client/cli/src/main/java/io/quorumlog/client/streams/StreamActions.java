@@ -92,6 +92,10 @@ public final class StreamActions {
                     List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", letter.id() + "/" + id, "*"));
             add.addAll(all.subList(0, at));
             id = StreamReplies.id(change(add.toArray()));
+        } else if (!keepsAllMessages(stream)) {
+            throw new StreamException(
+                    "message " + id + " is offered to its group again, but may be trimmed first; xdel its dead letter "
+                            + letter.id() + " once it is processed");
         }
         try {
             change("XDEL", deadLetters, letter.id());
