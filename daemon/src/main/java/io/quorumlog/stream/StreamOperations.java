@@ -59,6 +59,7 @@ public final class StreamOperations {
             removal.applyReserved();
         }
         writer.store();
+        streams.onStored();
         if (idempotentId != null) {
             streams.idmp().remember(idempotentId, id, streams.nowMs());
         }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * stream that the other methods concern, until the end of the current request. The table must be ready.
  */
 public final class Streams {
+    private static final long NOT_STORED = -1;
+
     private final ReplicaLog log;
     private final ReplicatedTable table;
     private final RowMap rows;
@@ -39,6 +41,10 @@ public final class Streams {
     private final IdmpRows idmp;
     private final PolicyRows policies;
     private final Row row = new Row();
+
+    /** The table's version if the selected stream was stored by the last request, and so equals its row. */
+    private long storedVersion = NOT_STORED;
+
     private long majorityTableBytes = Long.MAX_VALUE;
     private int limitingMember;
     private int countBeforeTransaction;
@@ -187,6 +193,11 @@ public final class Streams {
 
     /** Selects a stream, and returns whether it exists. If not, its {@link #row()} is that of an empty one. */
     public boolean find(final DirectBuffer name, final int offset, final int length) {
+        final boolean isSelected = storedVersion == rows.version() && stream.hasName(name, offset, length);
+        storedVersion = NOT_STORED;
+        if (isSelected) {
+            return true;
+        }
         if (length <= MessageEntry.MAX_NAME_LENGTH) {
             stream.setName(name, offset, length);
             if (rows.find(stream.buffer, 0, stream.keyLength, row)) {
@@ -204,7 +215,13 @@ public final class Streams {
 
     /** Selects the stream in a row of the table. */
     public void selectRow(final Row found) {
+        storedVersion = NOT_STORED;
         stream.decode(found);
+    }
+
+    /** Spares the next XADD of a pipeline the search and the decoding. */
+    void onStored() {
+        storedVersion = rows.version();
     }
 
     public boolean isDue(final long expiresAtMs) {
@@ -293,6 +310,7 @@ public final class Streams {
         if (cursor >>> (StreamRow.HASH_LENGTH * Byte.SIZE) != 0) {
             return 0;
         }
+        storedVersion = NOT_STORED;
         // A key without its last byte sorts before all keys with this hash, even that of the empty name.
         StreamRow.putHash(stream.buffer, cursor);
         long lastHash = -1;
@@ -319,6 +337,7 @@ public final class Streams {
     public long countExpiring(final int sample) {
         long visited = 0;
         long expiring = 0;
+        storedVersion = NOT_STORED;
         stream.buffer.putByte(0, StreamRow.TYPE);
         for (boolean has = rows.findAfter(stream.buffer, 0, 1, row);
                 has && StreamRow.isStream(row) && visited < sample;

@@ -294,4 +294,11 @@ class StreamCommandsTest {
         old.assertError("ERR the cluster is at feature level 4, but XADD needs level 5", "XADD a * f v");
         old.assertError("ERR the cluster is at feature level 4, but XLEN needs level 5", "XLEN a");
     }
+
+    /** XADD reuses the decoded row of the previous XADD. */
+    @Test
+    void scanBetweenTwoAddsDoesNotSplitTheStream() {
+        member.ask("XADD b 7 f v", "XADD z 8 f v", "MULTI", "XADD a 1 f v", "SCAN 0", "XADD a 2 f v", "EXEC");
+        assertEquals(":2 :3", member.ask("XLEN a", "DBSIZE"));
+    }
 }

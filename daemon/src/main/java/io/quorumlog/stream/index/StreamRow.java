@@ -80,6 +80,15 @@ public final class StreamRow {
         return keyLength - NAME_OFFSET;
     }
 
+    public boolean hasName(final DirectBuffer name, final int offset, final int nameLength) {
+        boolean isEqual = nameLength == nameLength();
+        // Names tend to differ at the end.
+        for (int i = nameLength - 1; isEqual && i >= 0; i--) {
+            isEqual = buffer.getByte(NAME_OFFSET + i) == name.getByte(offset + i);
+        }
+        return isEqual;
+    }
+
     public void setName(final DirectBuffer name, final int offset, final int nameLength) {
         long hash = 0xCBF2_9CE4_8422_2325L;
         for (int i = 0; i < nameLength; i++) {
