@@ -191,20 +191,27 @@ class MigrationIT {
         try (RedisServer redis = new RedisServer(RedisServer.REDIS_8, cluster.directory());
                 RespClient target = cluster.client(1)) {
             try (RespClient source = redis.client()) {
-                Stream.of("a", "b", "c").forEach(key -> source.call("XADD", key, 1, "f", "v"));
+                source.call("XADD", "capped", "0-1", "f", "v");
+                source.call("XSETID", "capped", "0-1", "ENTRIESADDED", 1000);
+                source.call("SAVE");
+                Stream.of("a", "b", "c", "capped", "trusted").forEach(key -> source.call("XADD", key, 1, "f", "v"));
             }
-            copy("import", redis.url()).expect(0, "copied 3 new");
+            copy("import", redis.url()).expect(0, "copied 6 new");
             redis.restart();
             try (RespClient source = redis.client()) {
-                source.call("XADD", "b", 2, "f", "v");
+                Stream.of("b", "capped").forEach(key -> source.call("XADD", key, 2, "f", "v"));
                 source.call("XGROUP", "CREATE", "c", "g", "$", "MKSTREAM");
             }
-            for (final String key : List.of("a", "b", "c")) {
+            for (final String key : List.of("a", "b", "c", "capped")) {
                 copy("import", redis.url(), "--finish").expect(1, "may have lost messages of '" + key + "'");
                 assertEquals("[[1-0, [f, v]]]", target.call("XRANGE", key, 1, 1).toString());
                 target.call("DEL", key);
             }
-            copy("import", redis.url(), "--finish").expect(0, "the same 2 streams");
+            copy("import", redis.url(), "--finish", "--trust-source").expect(0, "the same 3 streams");
+            assertEquals(0L, target.call("EXISTS", "trusted"));
+
+            target.call("XADD", "a", 1, "f", "own");
+            copy("import", redis.url(), "--finish", "--trust-source").expect(1, "this copy is finished");
         }
     }
 }

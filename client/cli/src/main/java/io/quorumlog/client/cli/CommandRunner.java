@@ -121,7 +121,7 @@ final class CommandRunner {
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
             case "status", "members", "streams", "groups", "consumers", "pending", "xpending" -> List.of("--json");
             case "backup" -> List.of("--full", "--stale", "--verify");
-            case "import", "export" -> List.of("--state", "--match", "--prefix", "--finish");
+            case "import", "export" -> List.of("--state", "--match", "--prefix", "--finish", "--trust-source");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };

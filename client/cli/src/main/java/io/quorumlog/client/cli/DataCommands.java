@@ -97,7 +97,8 @@ record DataCommands(
                             isImport ? other : own,
                             isImport ? own : other,
                             bytes(parsed.matchedOptionValue("--match", "*")),
-                            bytes(parsed.matchedOptionValue("--prefix", "")))
+                            bytes(parsed.matchedOptionValue("--prefix", "")),
+                            parsed.hasMatchedOption("--trust-source"))
                     .run(
                             parsed.hasMatchedOption("--state")
                                     ? Path.of(parsed.matchedOptionValue("--state", ""))

@@ -84,7 +84,8 @@ final class HelpText {
                                      leader, and --verify only checks DIR
             import URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
                                      copy new messages from redis[s]://host:port/db;
-                                     --finish also copies groups, and compares both sides
+                                     --finish also copies groups, and compares both sides;
+                                     --trust-source lets it delete what a restart may have lost
             export URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
                                      the same from this cluster to the URL
             web [--port N] [--host H] [--allow-host NAME]

@@ -27,6 +27,7 @@ import java.util.TreeMap;
  */
 final class CopyState implements AutoCloseable {
     private static final String FINISHED = "finished";
+    private static final String ABSENT = "absent";
     private static final String SOURCE_RUN = "source-run";
 
     final Map<String, MessageId> streams = new TreeMap<>();
@@ -78,12 +79,15 @@ final class CopyState implements AutoCloseable {
     private void read(String line) throws IOException {
         final String[] words = line.split(" ", -1);
         final MessageId id = MessageId.parse(words[0]);
-        if (words.length != 2 || (id == null && !Set.of(FINISHED, SOURCE_RUN).contains(words[0]))) {
+        if (words.length != 2
+                || (id == null && !Set.of(FINISHED, ABSENT, SOURCE_RUN).contains(words[0]))) {
             throw new IOException(path + " is damaged");
         }
         final String name = URLDecoder.decode(words[1], ISO_8859_1);
         if (id != null) {
             streams.put(name, id);
+        } else if (words[0].equals(ABSENT)) {
+            streams.remove(name);
         } else {
             (words[0].equals(FINISHED) ? finished : sourceRuns).add(name);
         }
@@ -109,7 +113,9 @@ final class CopyState implements AutoCloseable {
         }
     }
 
-    void finish(final List<String> names) {
+    /** A stream that the target creates later does not belong to this copy. */
+    void finish(final List<String> names, final Set<String> onTarget) {
+        streams.keySet().stream().filter(name -> !onTarget.contains(name)).forEach(name -> append(ABSENT, name));
         names.forEach(name -> append(FINISHED, name));
         save();
     }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One run of import or export, with ordinary commands. It only reads the source. */
@@ -37,6 +38,7 @@ public final class Migration {
     private final Server target;
     private final String pattern;
     private final String prefix;
+    private final boolean trustsSource;
     private final ProgressLine progress = new ProgressLine();
     private final Set<String> names = new TreeSet<>();
     private String activity = "copying";
@@ -54,7 +56,8 @@ public final class Migration {
     private long pending;
     private long deleted;
 
-    public Migration(Server source, Server target, String pattern, String prefix) {
+    public Migration(Server source, Server target, String pattern, final String prefix, final boolean trustsSource) {
+        this.trustsSource = trustsSource;
         this.source = source;
         this.target = target;
         this.pattern = pattern;
@@ -101,7 +104,7 @@ public final class Migration {
             }
             retry(() -> summary.addAll(flushAndListOmissions(finishes)));
             if (finishes) {
-                state.finish(all);
+                retry(() -> state.finish(all, namesOnTarget("*")));
             }
         }
         return summary;
@@ -112,12 +115,15 @@ public final class Migration {
         names.addAll(source.streams(pattern));
         isSourceEmpty = names.isEmpty();
         // The source may have deleted a stream that was copied.
-        target.streams(prefix.replaceAll("[\\\\*?\\[]", "\\\\$0") + pattern).stream()
-                .map(key -> key.substring(prefix.length()))
-                .filter(state.streams::containsKey)
-                .forEach(names::add);
+        namesOnTarget(pattern).stream().filter(state.streams::containsKey).forEach(names::add);
         finishedEarlier = names.stream().filter(state.finished::contains).count();
         names.removeAll(state.finished);
+    }
+
+    private Set<String> namesOnTarget(final String wanted) throws IOException {
+        return target.streams(prefix.replaceAll("[\\\\*?\\[]", "\\\\$0") + wanted).stream()
+                .map(key -> key.substring(prefix.length()))
+                .collect(Collectors.toSet());
     }
 
     private void checkNames(final CopyState state, final Path path) throws IOException {
@@ -226,20 +232,19 @@ public final class Migration {
         RemoteStream.Counters wanted = stream.source().counters();
         final RemoteStream.Counters found = stream.target().counters();
         state.addSourceRun(source.runId());
-        if (state.hasSourceRestarted()
+        if (!trustsSource
+                && state.hasSourceRestarted()
                 && found != null
-                && (wanted == null
-                        || found.added() > wanted.added()
-                        || found.lastId().isAfter(wanted.lastId()))) {
+                && (wanted == null || stream.hasExtraMessages(found.lastId()))) {
             throw new StreamException(
-                    source.name + " has restarted, and may have lost messages of " + Server.shown(name)
-                            + "; keep the copy by leaving it out with --match, or delete it on the target");
+                    source.name + " may have lost messages of " + Server.shown(name)
+                            + " in a restart; leave it out with --match to keep their copies, or add --trust-source to delete them");
         }
         if (wanted == null) {
             if (found != null) {
-                if (isSourceEmpty) {
-                    throw new StreamException(source.name + " has no streams left; if that is intended, delete "
-                            + Server.shown(prefix + name) + " on the target yourself");
+                if (isSourceEmpty && !trustsSource) {
+                    throw new StreamException(source.name
+                            + " has no streams left; if that is intended, add --trust-source to delete their copies");
                 }
                 target.call("DEL", prefix + name);
                 deletedStreams++;

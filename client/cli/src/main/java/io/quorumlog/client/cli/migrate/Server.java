@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** One side of a copy. An {@link IOException} may pass if the step is repeated; a {@link StreamException} will not. */
 public final class Server implements AutoCloseable {
     private static final int WINDOW = 4096;
+    private static final String UNKNOWN_RUN = UUID.randomUUID().toString();
     private static final int SEND_BYTES = 64 * 1024;
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -145,9 +147,9 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Changes when a Redis restarts or fails over. */
+    /** Changes when a Redis restarts or fails over. If it hides that, every run of the copy has another one. */
     String runId() {
-        return clusterId == null ? info.getOrDefault("run_id", "") : "";
+        return clusterId == null ? info.getOrDefault("run_id", UNKNOWN_RUN) : "";
     }
 
     Set<String> streams(final String pattern) throws IOException {

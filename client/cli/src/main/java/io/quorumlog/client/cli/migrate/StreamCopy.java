@@ -40,6 +40,19 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
         }
     }
 
+    /** Whether the target has a message that the source lacks. */
+    boolean hasExtraMessages(final MessageId last) throws IOException {
+        final Pages originals = source.messages(MessageId.ZERO, last, maxCount);
+        final Pages copies = target.messages(MessageId.ZERO, last, maxCount);
+        List<Reply> copy = copies.next();
+        for (List<Reply> original = originals.next();
+                !original.isEmpty() && !copy.isEmpty();
+                original = originals.next()) {
+            copy = copy.equals(original) ? copies.next() : copy;
+        }
+        return !copy.isEmpty();
+    }
+
     /** Makes the target equal to the source, and compares all messages. */
     void finish(RemoteStream.Counters wanted) throws IOException {
         if (!reconcile(wanted)) {
