@@ -205,4 +205,13 @@ class CompactionTest {
         member.idle(10);
         assertEquals(0.5, (double) figure("live_bytes") / live, 0.05);
     }
+
+    @Test
+    void estimateIsNotMisledByALoweredCounter() {
+        add(1000, i -> "s " + (i + 1) + " f " + "v".repeat(5000));
+        member.idle(10);
+        assertEquals(":1000 +OK", member.ask("XTRIM s MAXLEN 0", "XSETID s 1000 ENTRIESADDED 0"));
+        member.idle(10);
+        assertTrue(figure("live_bytes") < member.log.bytes() / 10);
+    }
 }

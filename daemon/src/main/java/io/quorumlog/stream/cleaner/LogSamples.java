@@ -48,6 +48,7 @@ public final class LogSamples {
         long streamNumber;
         long rank;
         long unindexed;
+        long entriesAdded;
     }
 
     private final ReplicaLog log;
@@ -175,7 +176,9 @@ public final class LogSamples {
         // A rank holds until a message leaves the index, and the cleaner moves only trimmed entries.
         if (sample.streamNumber == stream.number
                 && sample.unindexed == unindexed
+                && sample.entriesAdded <= stream.entriesAdded // XSETID can lower it.
                 && sample.index >= log.nextFirstIndex()) {
+            sample.entriesAdded = stream.entriesAdded;
             return sample.rank >= stream.trimmed;
         }
         streams.index().readRoot(stream, tree.root);
@@ -184,6 +187,7 @@ public final class LogSamples {
             final boolean isFound = rank < tree.end() && tree.find(rank) == sample.index;
             sample.streamNumber = stream.number;
             sample.rank = rank;
+            sample.entriesAdded = stream.entriesAdded;
             sample.unindexed = unindexed;
             return isFound;
         } catch (DamagedLogException e) {
