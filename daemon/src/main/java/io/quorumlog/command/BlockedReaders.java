@@ -1,11 +1,14 @@
 package io.quorumlog.command;
 
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.stream.StreamChanges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -58,6 +61,7 @@ public final class BlockedReaders {
     private final LongHashSet changed = new LongHashSet();
     private final Set<Reader> parked = new LinkedHashSet<>();
     private final Set<Reader> due = new LinkedHashSet<>();
+    private final Map<Reader, DiskWait> awaitingDisk = new LinkedHashMap<>();
     private final NavigableSet<Reader> timers = new TreeSet<>(
             Comparator.<Reader>comparingLong(reader -> reader.deadlineNs).thenComparingLong(reader -> reader.number));
 
@@ -74,6 +78,7 @@ public final class BlockedReaders {
     };
 
     private long readersTotal;
+    private long seenDiskReads;
     private boolean areAllDue;
     private long seenTerm;
     private int seenLeaderId;
@@ -123,6 +128,11 @@ public final class BlockedReaders {
             }
         }
 
+        /** Also wakes a parked reader when its disk reads are done. */
+        public void wakeAfter(final DiskWait disk) {
+            awaitingDisk.put(this, disk);
+        }
+
         public boolean isParked() {
             return isParked;
         }
@@ -137,6 +147,7 @@ public final class BlockedReaders {
             places.forEach(this::leave);
             places.clear();
             due.remove(this);
+            awaitingDisk.remove(this);
             if (parked.isEmpty()) {
                 ports.streams().listen(null);
                 changed.clear();
@@ -215,6 +226,7 @@ public final class BlockedReaders {
         for (int woken = 0; !due.isEmpty() && mayWake(woken); woken++) {
             final Reader reader = first(due);
             due.remove(reader);
+            awaitingDisk.remove(reader);
             reader.wake.run();
         }
     }
@@ -236,6 +248,14 @@ public final class BlockedReaders {
         if (!changed.isEmpty()) {
             changed.forEachLong(this::collectReaders);
             changed.clear();
+        }
+        if (!awaitingDisk.isEmpty() && seenDiskReads != ports.log().reads().finished()) {
+            seenDiskReads = ports.log().reads().finished();
+            awaitingDisk.forEach((reader, disk) -> {
+                if (!disk.isWaiting()) {
+                    due.add(reader);
+                }
+            });
         }
         while (!timers.isEmpty()
                 && timers.first().deadlineNs <= ports.consensus().nowNs()) {

@@ -11,7 +11,8 @@ public final class Prefetch {
     /** Returns {@link Outcome#TAKEN} if the handler can apply the request now. */
     public static Outcome run(final Handler handler, final Request request, final CommandContext context) {
         final DiskReads reads = context.node().reads();
-        final boolean wasDeferring = reads.defer(true);
+        context.diskWait().cancel();
+        final boolean wasDeferring = reads.beginStep();
         try {
             return handler.prefetch(request, context) ? Outcome.TAKEN : Outcome.YIELD;
         } catch (ReadPending e) {

@@ -41,7 +41,7 @@ final class ClientEntrySearch {
             return candidate;
         }
         if (candidate != askedBefore) {
-            final LogRecord entry = reader.entry(candidate);
+            final LogRecord entry = reader.probe(candidate);
             foundBefore = RecordKind.isUnlisted(entry.kind())
                     ? TableEntry.lastClientIndex(entry.buffer(), LogRecord.HEADER_LENGTH)
                     : candidate;

@@ -8,7 +8,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class DiskWait {
     private final DiskReads reads;
-    private long awaited;
+
+    // The step's own reads that may still be running. It does not wait for those of other readers, which may hang.
+    private long nextRead;
+    private long endRead;
+
+    private long sharedRead;
+    private long leastFinished;
     private boolean isUnfinished;
 
     public DiskWait(final DiskReads reads) {
@@ -20,7 +26,7 @@ public final class DiskWait {
         if (isWaiting()) {
             return false;
         }
-        final boolean wasDeferring = reads.defer(true);
+        final boolean wasDeferring = reads.beginStep();
         try {
             isUnfinished = false;
             step.run();
@@ -32,15 +38,24 @@ public final class DiskWait {
         return !isUnfinished;
     }
 
-    /** For a caller that has caught {@link ReadPending} itself. */
+    /** For a caller that has caught {@link ReadPending} itself, in the latest step. */
     public void onPending() {
-        awaited = reads.started();
+        nextRead = reads.startedBeforeStep() + 1;
+        endRead = reads.started() + 1;
+        sharedRead = reads.sharedRead();
+        leastFinished = reads.lacksRoom() ? reads.finished() + 1 : 0;
         isUnfinished = true;
     }
 
     /** The end of the wait starts an iteration, so it needs no timer. */
     public boolean isWaiting() {
-        return reads.finished() < awaited;
+        if (!isUnfinished) {
+            return false;
+        }
+        while (nextRead < endRead && !reads.isRunning(nextRead)) {
+            nextRead++;
+        }
+        return nextRead < endRead || reads.isRunning(sharedRead) || reads.finished() < leastFinished;
     }
 
     /** Whether the last step is unfinished, and can run again now. */
@@ -49,7 +64,7 @@ public final class DiskWait {
     }
 
     public void cancel() {
-        awaited = 0;
+
         isUnfinished = false;
     }
 }

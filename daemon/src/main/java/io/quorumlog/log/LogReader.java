@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.Crc32c;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.DiskReads;
@@ -11,6 +12,7 @@ import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.state.FileStateRecord;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -30,6 +32,11 @@ public final class LogReader {
     private static final int MAX_WALKED_ENTRIES = 16;
     private static final int TOUCHED_BYTES = 16 * 1024;
 
+    /** A batch that has this much copied when it needs the disk leaves in parts, because the caches may not hold all of it. */
+    private static final int LEAST_PART_BYTES = 128 * 1024;
+
+    private static final int MAX_HEADS = 1024;
+
     private final RecordStream stream;
     private final DiskReads reads;
     private final LogState state;
@@ -44,6 +51,10 @@ public final class LogReader {
     private final EntryCursor batchStart = new EntryCursor(0);
     private final FileStateRecord snapshot = new FileStateRecord();
     private final ClientEntrySearch clients;
+
+    /** The first bytes of large entries, by position. A search that is repeated after each disk read could not cache them whole. */
+    private final Long2ObjectHashMap<byte[]> heads = new Long2ObjectHashMap<>();
+
     private int copiedBytes;
     private boolean isCopyPartial;
     private long verifiedBytes;
@@ -93,9 +104,10 @@ public final class LogReader {
         final int kept = isToTheEnd ? newest.copyTo(cursor, entries.generation(), maxBytes, target, offset) : 0;
         int copied = kept;
         int beforeBatch = copied;
+        final boolean hasParts = partBytes < Integer.MAX_VALUE && state.level().value() >= Level.VERSION_0_4;
         boolean isInBatch = false;
         while ((copied < maxBytes || isInBatch) && cursor.index() <= limit) {
-            final long position = wrapNext(cursor, beforeBatch > 0);
+            final long position = wrapNext(cursor, beforeBatch > 0 || (hasParts && copied >= LEAST_PART_BYTES));
             final int length = record.capacity();
             if (beforeBatch > 0 && (position == RecordStream.NONE || copied + length > maxBytes)) {
                 if (isInBatch) {
@@ -104,7 +116,7 @@ public final class LogReader {
                 }
                 break;
             }
-            if (beforeBatch == 0 && isInBatch && copied + length > partBytes) {
+            if (beforeBatch == 0 && isInBatch && (position == RecordStream.NONE || copied + length > partBytes)) {
                 isCopyPartial = true;
                 break;
             }
@@ -370,18 +382,37 @@ public final class LogReader {
         return true;
     }
 
-    /** Like {@link #next}, for a single entry. */
-    LogRecord entry(final long index) {
-        return view(entries.find(stream, index), index);
+    /** Like {@link #next}, for a search. It may return only the header and the next eight bytes. */
+    LogRecord probe(final long index) {
+        final long position = entries.find(stream, index);
+        return isLargeClientEntry(position) ? view.wrap(record, 0, LogRecord.HEADER_LENGTH) : head(position, index);
     }
 
     private LogRecord view(final long position, final long index) {
+        return isLargeClientEntry(position) ? view.wrap(record, 0, LogRecord.HEADER_LENGTH) : verified(position, index);
+    }
+
+    private boolean isLargeClientEntry(final long position) {
         stream.wrapHeader(position, record);
-        if (record.getByte(LogRecord.KIND_OFFSET) == RecordKind.CLIENT
-                && record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN) > PeerLimits.MAX_ATOMIC_BATCH_BYTES) {
-            return view.wrap(record, 0, LogRecord.HEADER_LENGTH);
+        return record.getByte(LogRecord.KIND_OFFSET) == RecordKind.CLIENT
+                && record.getInt(LogRecord.LENGTH_OFFSET, LITTLE_ENDIAN) > PeerLimits.MAX_ATOMIC_BATCH_BYTES;
+    }
+
+    private LogRecord head(final long position, final long index) {
+        final byte[] known = heads.get(position);
+        if (known != null) {
+            record.wrap(known);
+            return view.wrap(record, 0, known.length);
         }
-        return verified(position, index);
+        if (verified(position, index).length() > TOUCHED_BYTES) {
+            if (heads.size() == MAX_HEADS) {
+                heads.clear();
+            }
+            final byte[] head = new byte[LogRecord.HEADER_LENGTH + Long.BYTES];
+            record.getBytes(0, head);
+            heads.put(position, head);
+        }
+        return view;
     }
 
     private LogRecord verified(final long position, final long index) {
@@ -399,7 +430,7 @@ public final class LogReader {
      * @throws DamagedLogException if the entry is damaged
      */
     public long timestampMs(final long index) {
-        return verified(entries.find(stream, index), index).timestampMs();
+        return head(entries.find(stream, index), index).timestampMs();
     }
 
     private boolean isNonClient(final long index) {

@@ -66,7 +66,7 @@ final class EntrySender {
             transfer.firstIndex = firstIndex;
             transfer.nextIndex = firstIndex;
         }
-        final boolean wasDeferring = reader.reads().defer(true);
+        final boolean wasDeferring = reader.reads().beginStep();
         try {
             do {
                 if (transfer.disk.isWaiting() || !sendFrame(to, message, transfer, lastIndex, maxBytes)) {

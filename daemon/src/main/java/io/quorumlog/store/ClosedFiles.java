@@ -36,7 +36,7 @@ final class ClosedFiles implements AutoCloseable {
     ClosedFiles(final Path directory, final int cacheBytes) {
         files = new OpenFiles(directory);
         cache = new ReadCache(cacheBytes, files, reads, threads);
-        large = new LargeRecords(files, reads, threads);
+        large = new LargeRecords(cacheBytes / 4, files, reads, threads);
     }
 
     /** See {@link RecordStream#wrap}. */

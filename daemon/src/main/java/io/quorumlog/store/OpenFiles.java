@@ -61,9 +61,7 @@ final class OpenFiles {
                 while (bytes.hasRemaining() && source.read(bytes, offset + bytes.position()) >= 0) {
                     // A read may return fewer bytes than requested.
                 }
-                if (!showsCache && Objects.requireNonNull(cached).has(offset)) {
-                    showsCache = true;
-                }
+
                 return bytes.position();
             } catch (IOException e) {
                 throw new DamagedLogException(FileCycle.fileName(number) + ": cannot be read: " + IoErrors.of(e), e);
@@ -85,15 +83,6 @@ final class OpenFiles {
             return channel;
         }
 
-        boolean showsCache() {
-            return showsCache;
-        }
-
-        /** Whether it is not open, and no reader thread is about to open it. */
-        boolean isClosed() {
-            return cached == null && users == 1;
-        }
-
         void retain() {
             users++;
         }
@@ -110,9 +99,6 @@ final class OpenFiles {
     private final Int2ObjectHashMap<File> files = new Int2ObjectHashMap<>();
     private int openCount;
     private long uses;
-
-    /** Stays false where the system does not show what it has cached, as on macOS and ZFS. */
-    private volatile boolean showsCache;
 
     OpenFiles(final Path directory) {
         this.directory = directory;

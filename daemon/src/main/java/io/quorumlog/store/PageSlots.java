@@ -17,6 +17,10 @@ final class PageSlots implements AutoCloseable {
     final int[] settledBytes;
 
     final int[] readBytes;
+
+    /** The number of the read that is loading a slot. */
+    final long[] loadedBy;
+
     final @Nullable RuntimeException[] failures;
 
     private final NativeBuffer memory;
@@ -31,6 +35,7 @@ final class PageSlots implements AutoCloseable {
         memory = new NativeBuffer().ensure(count * PAGE_BYTES);
         settledBytes = new int[count];
         readBytes = new int[count];
+        loadedBy = new long[count];
         failures = new RuntimeException[count];
         keys = new long[count];
         older = new int[count + 1];

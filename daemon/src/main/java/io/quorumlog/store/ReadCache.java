@@ -124,7 +124,7 @@ final class ReadCache implements AutoCloseable {
             return;
         }
         if (pages.isLoading(slot) && reads.isDeferring()) {
-            throw ReadPending.INSTANCE;
+            throw reads.pending(pages.loadedBy[slot]);
         }
         final RuntimeException failure = pages.failures[slot];
         pages.forget(slot);
@@ -135,24 +135,24 @@ final class ReadCache implements AutoCloseable {
 
     private void fill(final long page, final int neededPages, final long settledEnd) {
         if (reads.isDeferring() && !files.hasRoomFor(RecordStream.file(page))) {
-            throw ReadPending.INSTANCE;
+            throw reads.noRoom();
         }
         final OpenFiles.File file = files.get(RecordStream.file(page));
         // A sequential reader's extents double.
         final int behind = count(page - PAGE_BYTES, -PAGE_BYTES, EXTENT_PAGES, true);
         int count = missing(page, Math.max(Math.max(LEAST_PAGES, neededPages), behind), settledEnd);
         fills++;
-        threads.reopenIfRecent(file, page);
+
         int length = file.readCached(RecordStream.offset(page), own.buffer, count * PAGE_BYTES) & -PAGE_BYTES;
         if (length > 0) {
             count = length / PAGE_BYTES;
-        } else if (threads.mustDefer(file, page)) {
+        } else if (reads.isDeferring()) {
             load(
                     file,
                     page,
                     behind == EXTENT_PAGES ? AHEAD_BYTES / PAGE_BYTES : Math.max(count, neededPages),
                     settledEnd);
-            throw ReadPending.INSTANCE;
+            throw pages.find(page) == PageSlots.NONE ? reads.noRoom() : ReadPending.INSTANCE;
         } else {
             reads.onBlocking();
             length = file.read(RecordStream.offset(page), own.buffer, count * PAGE_BYTES);
@@ -171,7 +171,11 @@ final class ReadCache implements AutoCloseable {
             if (count == 0) {
                 return;
             }
-            threads.start(newExtent(page, count, settledEnd), file, page);
+            final Extent extent = newExtent(page, count, settledEnd);
+            final long read = threads.start(extent, file);
+            for (int i = 0; i < count; i++) {
+                pages.loadedBy[extent.slots[i]] = read;
+            }
             done += count;
         }
     }

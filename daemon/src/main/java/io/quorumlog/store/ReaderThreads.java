@@ -2,13 +2,13 @@ package io.quorumlog.store;
 
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.store.os.LibC;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class ReaderThreads {
     private static final int MAX_THREADS = 16;
     private static final int MAX_READS = 512;
-    private static final int RECENT_READS = 4096;
 
     /** The fields are the reader thread's from {@link #start} until it is done. */
     abstract static class Read {
-        private volatile boolean isDone;
-        private long position;
-        private boolean wakes;
+        private long number;
         private OpenFiles.@Nullable File file;
         private @Nullable RuntimeException failure;
 
@@ -37,11 +34,11 @@ final class ReaderThreads {
 
     private final DiskReads reads;
     private final BlockingQueue<Read> queue = new ArrayBlockingQueue<>(MAX_READS);
-    private final ArrayDeque<Read> started = new ArrayDeque<>();
+    private final Queue<Read> done = new ManyToOneConcurrentArrayQueue<>(MAX_READS);
     private final List<Thread> threads = new ArrayList<>();
     private volatile Runnable wakeUp = () -> {};
     private volatile boolean wasBusy;
-    private final LongHashSet recent = new LongHashSet();
+    private int running;
 
     ReaderThreads(final DiskReads reads) {
         this.reads = reads;
@@ -52,7 +49,7 @@ final class ReaderThreads {
     }
 
     boolean hasRoom() {
-        return started.size() < MAX_READS;
+        return running < MAX_READS;
     }
 
     /** Whether it has had many reads at once. Any thread. */
@@ -60,61 +57,45 @@ final class ReaderThreads {
         return wasBusy;
     }
 
-    /**
-     * Whether a read that has missed must go to a thread. Where the page cache can't be probed, a repeated one does not: the system
-     * still has those bytes, and a step that needs more than this process caches would otherwise never end.
-     */
-    boolean mustDefer(final OpenFiles.File file, final long position) {
-        return reads.isDeferring() && (file.showsCache() || !recent.contains(position));
-    }
-
-    /**
-     * Opens a file again if a thread has just read this position, so that the system still has its inode. A step that needs more files
-     * than stay open would otherwise never end.
-     */
-    void reopenIfRecent(final OpenFiles.File file, final long position) {
-        if (file.isClosed() && recent.contains(position)) {
-            file.open();
-        }
-    }
-
     /** Starts an iteration for a reader that waits for no read. */
     void wakeUp() {
         wakeUp.run();
     }
 
-    void start(final Read read, final OpenFiles.File file, final long position) {
-        read.position = position;
+    /** Returns the read's number. */
+    long start(final Read read, final OpenFiles.File file) {
         file.retain();
         read.file = file;
         read.failure = null;
-        read.isDone = false;
-        started.add(read);
-        reads.onStarted();
-        read.wakes = reads.started() % MAX_THREADS == 0;
+        read.number = reads.onStarted();
+        running++;
         queue.add(read);
-        if (threads.size() < Math.min(MAX_THREADS, started.size())) {
+        if (threads.size() < Math.min(MAX_THREADS, running)) {
             final Thread thread = new Thread(this::work, "reader");
             thread.setDaemon(true);
             thread.start();
             threads.add(thread);
             wasBusy = threads.size() == MAX_THREADS;
         }
+        return read.number;
     }
 
     private void work() {
         LibC.lowerThreadPriority();
         try (NativeBuffer scratch = new NativeBuffer().ensure(ReadCache.EXTENT_BYTES)) {
+            Read next = null;
             while (true) {
-                final Read read = queue.take();
+                final Read read = next != null ? next : queue.take();
                 try {
                     read.run(Objects.requireNonNull(read.file), scratch.buffer);
                 } catch (RuntimeException e) {
                     read.failure = e;
                 }
-                read.isDone = true;
+                final boolean wakes = read.number % MAX_THREADS == 0;
+                done.add(read);
+                next = queue.poll();
                 // While reads are queued, a later one wakes the event loop.
-                if (queue.isEmpty() || read.wakes) {
+                if (queue.isEmpty() || wakes) {
                     wakeUp.run();
                 }
             }
@@ -123,26 +104,22 @@ final class ReaderThreads {
         }
     }
 
-    /** Finishes the reads that are done, in order. */
+    /** Finishes the reads that are done. */
     void collect() {
-        while (!started.isEmpty() && started.getFirst().isDone) {
-            final Read read = started.remove();
+        for (Read read = done.poll(); read != null; read = done.poll()) {
+            running--;
             Objects.requireNonNull(read.file).release();
-            if (recent.size() == RECENT_READS) {
-                recent.clear();
-            }
-            recent.add(read.position);
             read.finish(read.failure);
-            reads.onFinished();
+            reads.onFinished(read.number);
         }
     }
 
     /** Returns false if a read still uses its memory. It does not wait, because the disk may hang. */
     boolean stop() {
         collect();
-        if (started.isEmpty()) {
+        if (running == 0) {
             threads.forEach(Thread::interrupt);
         }
-        return started.isEmpty();
+        return running == 0;
     }
 }

@@ -3,7 +3,6 @@ package io.quorumlog.writer;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
-import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
@@ -12,18 +11,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads earlier runs from the log, and limits how many all searches together read per iteration. */
 final class RunReader {
-    final DiskWait disk;
 
     private final ReplicaLog log;
     private final WorkBudget budget;
-    private final EntryCursor cursor = new EntryCursor(1);
+
     private final TableEntry effects = new TableEntry();
     private final WriterRow run = new WriterRow(new UnsafeBuffer(0, 0));
     private long iterationNs;
 
     RunReader(final ReplicaLog log, final WorkBudget budget) {
         this.log = log;
-        disk = new DiskWait(log.reader().reads());
+
         this.budget = budget;
     }
 
@@ -43,10 +41,13 @@ final class RunReader {
         return firstIndex > log.baseIndex();
     }
 
-    /** The patch that describes the run starting at an index. It is in the entry that ends the run's batch. */
-    WriterRow read(final long firstIndex) {
+    /**
+     * The patch that describes the run starting at an index. It is in the entry that ends the run's batch.
+     *
+     * @param cursor within that batch
+     */
+    WriterRow read(final long firstIndex, final EntryCursor cursor) {
         budget.addReads(1);
-        cursor.seek(firstIndex);
         LogRecord entry = log.reader().next(cursor);
         while (entry.hasMore()) {
             entry = log.reader().next(cursor);

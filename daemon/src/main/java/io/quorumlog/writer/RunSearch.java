@@ -1,5 +1,8 @@
 package io.quorumlog.writer;
 
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.EntryCursor;
+
 /**
  * One connection's search for the entry of a sequence number that was used before. It follows the skip list of a
  * {@link WriterRow}, may take several iterations, and remembers the last run that it found, for a burst of repeats.
@@ -15,6 +18,10 @@ public final class RunSearch {
     /** Those of the earliest run known to start after the number. */
     private final long[] links = new long[WriterRow.LINKS];
 
+    /** Within the batch of {@link #unreadRun}, which may take many disk reads. */
+    private final EntryCursor cursor = new EntryCursor(1);
+
+    private long unreadRun;
     private long writer;
     private long term;
     /** The number of the last search; 0 if there was none. */
@@ -27,11 +34,18 @@ public final class RunSearch {
     private long firstIndex;
     private int length;
 
-    long find(final RunReader runs, final long newWriter, final WriterRow row, final long seq, final long newTerm) {
+    long find(
+            final RunReader runs,
+            final DiskWait disk,
+            final long newWriter,
+            final WriterRow row,
+            final long seq,
+            final long newTerm) {
         if (newWriter != writer || newTerm != term) {
             writer = newWriter;
             term = newTerm;
             wanted = 0;
+            unreadRun = 0;
             length = 0;
         }
         if (!contains(seq) && seq != wanted) {
@@ -46,9 +60,14 @@ public final class RunSearch {
             if (link == 0) {
                 return links[0] == firstIndex ? SKIPPED : TRIMMED;
             }
-            if (!runs.mayRead() || !runs.disk.run(() -> visit(runs.read(link)))) {
+            if (link != unreadRun) {
+                unreadRun = link;
+                cursor.seek(link);
+            }
+            if (!runs.mayRead() || !disk.run(() -> visit(runs.read(link, cursor)))) {
                 return UNFINISHED;
             }
+            unreadRun = 0;
         }
         return contains(seq) ? firstIndex + (seq - firstSeq) : SKIPPED;
     }

@@ -3,6 +3,7 @@ package io.quorumlog.writer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.ReplicatedTable;
@@ -120,10 +121,10 @@ public final class Writers {
      * @param search one connection's progress
      * @return its index, or one of the constants of {@link RunSearch}
      */
-    public long find(final RunSearch search, final long seq, final long nowNs) {
+    public long find(final RunSearch search, final DiskWait disk, final long seq, final long nowNs) {
         proposer.endBatch();
         runs.time(nowNs);
-        return search.find(runs, selected, value, seq, log.term());
+        return search.find(runs, disk, selected, value, seq, log.term());
     }
 
     /** Appends the selected writer's entry with a new number. Returns false if Raft accepts nothing now. */

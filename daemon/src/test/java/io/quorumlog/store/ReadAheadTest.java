@@ -9,10 +9,13 @@ import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.store.os.AdvisedFile;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import net.openhft.chronicle.core.OS;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,16 +47,17 @@ class ReadAheadTest {
         while (!disk.run(() ->
                 files.wrap(RecordStream.position(FileCycle.FIRST, offsets.get(record)), ClosedFiles.WHOLE, view))) {
             waits++;
-            await("a read")
-                    .pollInSameThread()
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        files.collect();
-                        return disk.isDue();
-                    });
+            awaitReads(files, List.of(disk));
         }
         assertEquals(record + 1, new LogRecord().wrap(view, 0, view.capacity()).index());
         assertEquals(0, files.reads.blocking());
+    }
+
+    private static void awaitReads(final ClosedFiles files, final List<DiskWait> readers) {
+        await("a read").pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            files.collect();
+            return readers.stream().allMatch(DiskWait::isDue);
+        });
     }
 
     @BeforeEach
@@ -121,23 +125,46 @@ class ReadAheadTest {
         }
     }
 
-    /** Otherwise a step that needs more files than stay open would be repeated forever. */
-    @Test
-    void recordThatWasJustLoadedNeedsNoThreadAfterItsFileWasClosed() throws IOException {
-        writeAFileAndLetItGo(PAYLOAD_BYTES);
-        try (ClosedFiles files = new ClosedFiles(directory, 4 * ReadCache.EXTENT_BYTES)) {
-            for (int record = 100; record < offsets.size(); record += 100) {
-                read(files, record);
-            }
-            files.closeBefore(Integer.MAX_VALUE);
-            waits = 0;
-            read(files, 100);
-            assertEquals(0, waits);
+    /** Opening a FIFO blocks until it has a writer, like a read from a disk that hangs. */
+    @ParameterizedTest
+    @ValueSource(ints = {PAYLOAD_BYTES, 3 * ReadCache.EXTENT_BYTES + 2})
+    void readThatHangsHoldsUpOnlyThoseWhoNeedIt(final int payloadBytes) throws IOException, InterruptedException {
+        writeAFileAndLetItGo(payloadBytes);
+        final Path fifo = directory.resolve(FileCycle.fileName(FileCycle.FIRST + 7));
+        assertEquals(0, new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor());
+        try (ClosedFiles files = new ClosedFiles(directory, 4 * StoreLayout.MIB)) {
+            final long position = RecordStream.position(FileCycle.FIRST + 7, offsets.get(0));
+            final List<DiskWait> hanging = List.of(new DiskWait(files.reads), new DiskWait(files.reads));
+            hanging.forEach(disk -> disk.run(() -> files.wrap(position, ClosedFiles.WHOLE, view)));
 
-            files.closeBefore(Integer.MAX_VALUE);
-            evict();
-            read(files, 200);
-            assertEquals(1, waits);
+            for (int i = 1; i < 10; i++) {
+                read(files, i * offsets.size() / 10);
+            }
+            assertTrue(waits >= 9 && hanging.stream().allMatch(DiskWait::isWaiting));
+
+            final OutputStream writer = Files.newOutputStream(fifo);
+            try (writer) {
+                awaitReads(files, hanging);
+            }
+        }
+    }
+
+    @Test
+    void largeRecordsAreReadInParallelWithinABound() throws IOException {
+        writeAFileAndLetItGo(300_000);
+        try (ClosedFiles files = new ClosedFiles(directory, 4 * StoreLayout.MIB)) {
+            final List<DiskWait> readers =
+                    Stream.generate(() -> new DiskWait(files.reads)).limit(8).toList();
+            // First the headers, and then the records that reach a quarter of the cache.
+            for (final int expected : List.of(8, 4)) {
+                for (int i = 0; i < readers.size(); i++) {
+                    final long position = RecordStream.position(FileCycle.FIRST, offsets.get(5 * i + 1));
+                    readers.get(i).run(() -> files.wrap(position, ClosedFiles.WHOLE, view));
+                }
+                assertEquals(expected, files.reads.started() - files.reads.finished());
+                awaitReads(files, readers);
+            }
+            read(files, 50); // Records whose readers never return do not keep their room.
         }
     }
 }

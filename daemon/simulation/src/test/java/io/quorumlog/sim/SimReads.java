@@ -2,11 +2,12 @@ package io.quorumlog.sim;
 
 import io.quorumlog.log.ForwardingRecordStream;
 import io.quorumlog.log.format.DiskReads;
-import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.sim.invariant.BrokenInvariant;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,7 +27,7 @@ final class SimReads extends ForwardingRecordStream {
     private final Runnable wakeUp;
     private final DiskReads reads = new DiskReads();
     private final Set<Long> cached = new HashSet<>();
-    private final Set<Long> loading = new HashSet<>();
+    private final Map<Long, Long> loading = new HashMap<>();
     private final Set<Long> done = new HashSet<>();
     private final ArrayDeque<Long> ends = new ArrayDeque<>();
     private long end = Long.MAX_VALUE;
@@ -62,9 +63,8 @@ final class SimReads extends ForwardingRecordStream {
         if (ends.size() > RECENT_ITERATIONS) {
             firstAppended = ends.remove();
         }
-        while (done.remove(reads.finished() + 1)) {
-            reads.onFinished();
-        }
+        done.forEach(reads::onFinished);
+        done.clear();
     }
 
     /** Startup and the invariants may wait. */
@@ -87,9 +87,9 @@ final class SimReads extends ForwardingRecordStream {
                                             .map(StackWalker.StackFrame::getMethodName)
                                             .toList()));
         }
-        if (loading.add(page)) {
-            reads.onStarted();
-            final long number = reads.started();
+        if (!loading.containsKey(page)) {
+            final long number = reads.onStarted();
+            loading.put(page, number);
             simulation.reached(Outcome.READ_DEFERRED);
             simulation
                     .queue()
@@ -100,7 +100,7 @@ final class SimReads extends ForwardingRecordStream {
                         wakeUp.run();
                     });
         }
-        throw ReadPending.INSTANCE;
+        throw reads.pending(loading.get(page));
     }
 
     @Override

@@ -1159,7 +1159,7 @@ enum SourceDefect implements KnownMistake {
             30,
             Set.of("LoopNeverWaits"),
             "replica/EntrySender.java",
-            "defer(true)",
+            "beginStep()",
             "defer(false)"),
     REPLY_THAT_SKIPS_A_DEFERRED_MESSAGE(
             "62",

@@ -147,6 +147,8 @@ public final class BlockingRead extends FreshReply {
         if (!isGroup && mayPark && (isEmpty || isRetry) && isTimeUp()) {
             context.replies().nullArray();
             cancel();
+        } else if (isRetry && context.diskWait().isWaiting()) {
+            parkForDisk();
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (waits) {
@@ -229,6 +231,13 @@ public final class BlockingRead extends FreshReply {
             });
         }
         reader.park(Math.min(deadlineNs, electionDeadlineNs));
+    }
+
+    private void parkForDisk() {
+        park(NEVER);
+        if (reader != null && reader.isParked()) {
+            reader.wakeAfter(context.diskWait());
+        }
     }
 
     private void unpark() {

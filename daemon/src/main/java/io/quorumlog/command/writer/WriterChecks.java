@@ -50,13 +50,14 @@ final class WriterChecks {
     static long find(final int which, final long seq, final CommandContext context) {
         final RunSearch search =
                 context.state(RunSearch[].class, unused -> new RunSearch[] {new RunSearch(), new RunSearch()})[which];
-        return context.writers().find(search, seq, context.consensus().nowNs());
+        return context.writers()
+                .find(search, context.diskWait(), seq, context.consensus().nowNs());
     }
 
     /** Handles a repeat for which {@link #find} has returned no index. */
     static Result notFound(final long found, final long seq, final CommandContext context, final Result result) {
         if (found == RunSearch.UNFINISHED) {
-            context.diskWait().onPending();
+
             return result.outcome(Outcome.AFTER_DISK_READ);
         }
         final String error = found == RunSearch.TRIMMED

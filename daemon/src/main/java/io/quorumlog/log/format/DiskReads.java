@@ -1,5 +1,6 @@
 package io.quorumlog.log.format;
 
+import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -13,10 +14,24 @@ public final class DiskReads {
 
     private static final int MAX_AHEAD = 192;
 
+    private final LongHashSet running = new LongHashSet();
     private boolean isDeferring;
     private long started;
-    private long finished;
+
     private long blocking;
+    private long startedBeforeStep;
+    private long sharedRead;
+    private boolean lacksRoom;
+
+    /** Defers reads, and starts to record which ones a step waits for. Returns whether they were deferred already. */
+    public boolean beginStep() {
+        if (!isDeferring) {
+            startedBeforeStep = started;
+            sharedRead = 0;
+            lacksRoom = false;
+        }
+        return defer(true);
+    }
 
     /** Sets whether a read that needs the disk throws {@link ReadPending} instead of waiting. Returns the previous value. */
     public boolean defer(final boolean yes) {
@@ -34,14 +49,44 @@ public final class DiskReads {
         return started;
     }
 
-    /** All reads up to this one are done. */
+    /** How many reads are done. They finish in any order. */
     public long finished() {
-        return finished;
+        return started - running.size();
+    }
+
+    public boolean isRunning(final long read) {
+        return running.contains(read);
+    }
+
+    public long startedBeforeStep() {
+        return startedBeforeStep;
+    }
+
+    /** The first read that the step needs, but another has started; 0 if there is none. */
+    public long sharedRead() {
+        return sharedRead;
+    }
+
+    /** Whether the step needs a read that can start only when another has finished. */
+    public boolean lacksRoom() {
+        return lacksRoom && !running.isEmpty();
+    }
+
+    /** Returns the exception for a lookup that needs this running read. */
+    public ReadPending pending(final long read) {
+        sharedRead = sharedRead == 0 && read <= startedBeforeStep ? read : sharedRead;
+        return ReadPending.INSTANCE;
+    }
+
+    /** Returns the exception for a lookup whose read cannot start yet. */
+    public ReadPending noRoom() {
+        lacksRoom = true;
+        return ReadPending.INSTANCE;
     }
 
     /** Whether a further read would leave room for the ones that other readers need now. */
     public boolean mayLookAhead() {
-        return isDeferring && started - finished < MAX_AHEAD;
+        return isDeferring && running.size() < MAX_AHEAD;
     }
 
     /** Reads that needed the disk, and were not deferred. */
@@ -49,12 +94,14 @@ public final class DiskReads {
         return blocking;
     }
 
-    public void onStarted() {
-        started++;
+    /** Returns the read's number. */
+    public long onStarted() {
+        running.add(++started);
+        return started;
     }
 
-    public void onFinished() {
-        finished++;
+    public void onFinished(final long read) {
+        running.remove(read);
     }
 
     public void onBlocking() {

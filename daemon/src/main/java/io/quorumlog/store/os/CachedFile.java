@@ -15,7 +15,7 @@ public final class CachedFile implements AutoCloseable {
     /** Only for mincore, so it takes no memory. Even RWF_NOWAIT starts a missing read, and may wait for the file's extents. */
     private final long mapping;
 
-    private final long scratch = MEMORY.allocateMemory(PROBED_PAGES + 1, false);
+    private final long scratch = MEMORY.allocateMemory(PROBED_PAGES, false);
 
     private boolean hasNoWait = true;
 
@@ -43,15 +43,6 @@ public final class CachedFile implements AutoCloseable {
             count = LibC.pread(descriptor, scratch, offset, false);
         }
         return Math.max(0, count);
-    }
-
-    /** Whether {@link #read} would find a byte. Any thread. */
-    public synchronized boolean has(final long offset) {
-        return mapping != -1
-                && LibC.hasPread()
-                && offset < mappedBytes
-                && LibC.mincore(mapping + LibC.pageStart(offset), 1, scratch + PROBED_PAGES)
-                && (MEMORY.getByte(scratch + PROBED_PAGES) & 1) != 0;
     }
 
     private long cachedEnd(final long from, final long to) {

@@ -211,10 +211,6 @@ public final class LibC {
         }
     }
 
-    static boolean hasPread() {
-        return Functions.PREADV2.address != 0;
-    }
-
     static long pageBytes() {
         return Functions.PAGE_BYTES;
     }
