@@ -35,7 +35,7 @@ public final class RowMap {
 
     private static final int PROGRESS_ROWS = 8192;
 
-    private final PagePool pool;
+    final PagePool pool;
     /** The IDs of the pages, in the order of their keys. None is empty. */
     private final IntArrayList pages = new IntArrayList();
     /** The {@link Page#prefix} of each page's first key, so that a search touches only the page that it ends in. */
@@ -138,11 +138,15 @@ public final class RowMap {
 
     /** Moves {@code row} to the next row. Returns false after the last one. */
     public boolean next(final Row row) {
+        onVisit();
+        return moveTo(row.page, row.slot + 1, row);
+    }
+
+    void onVisit() {
         steps++;
         if (++visits % PROGRESS_ROWS == 0) {
             onProgress.run();
         }
-        return moveTo(row.page, row.slot + 1, row);
     }
 
     private boolean moveTo(final int page, final int slot, final Row row) {
@@ -182,12 +186,12 @@ public final class RowMap {
             final int offset,
             final int length,
             final int valueLength) {
+        if (operation == TableEntry.CLEAR) {
+            clear(source, offset, length, null);
+            return;
+        }
         if (listener != null) {
             listener.onRow(operation, source, offset);
-        }
-        if (operation == TableEntry.CLEAR) {
-            clear(source, offset, length);
-            return;
         }
         final boolean exists = find(source, offset, length, found);
         if (operation == TableEntry.PATCH) {
@@ -239,9 +243,7 @@ public final class RowMap {
         int number = pageOfKey();
         final boolean isSplit = !page(number).hasRoom(rowBytes);
         if (isSplit) {
-            pages.addInt(number + 1, pool.take(secondView));
-            view.moveTo(secondView, view.middleSlot());
-            prefixes.addLong(number + 1, secondView.firstPrefix());
+            split(number, view.middleSlot());
             number += secondView.compare(0, key, length) < 0 ? 1 : 0;
         }
         final Page page = page(number);
@@ -303,14 +305,22 @@ public final class RowMap {
     }
 
     /** Deletes the rows with a prefix. It drops all but two of their pages whole, because there may be millions of rows. */
-    private void clear(final DirectBuffer source, final int offset, final int length) {
+    void clear(final DirectBuffer source, final int offset, final int length, final @Nullable ClearedRows kept) {
+        if (listener != null) {
+            listener.onRow(TableEntry.CLEAR, source, offset);
+        }
         version++;
         while ((find(source, offset, length, found) || findAfter(source, offset, length, found)) && hasPrefix(found)) {
             int end = found.page + 1;
             while (end + 1 < pages.size() && moveTo(end + 1, 0, ahead) && hasPrefix(ahead)) {
                 end++;
             }
-            dropPages(found.page + 1, end);
+            if (end > found.page + 1) {
+                dropPages(found.page + 1, end, kept);
+            }
+            if (kept != null) {
+                kept.add(found);
+            }
             remove(found);
         }
     }
@@ -326,13 +336,19 @@ public final class RowMap {
     }
 
     /** All their rows must have the type of {@link #key}. */
-    private void dropPages(final int from, final int to) {
+    private void dropPages(final int from, final int to, final @Nullable ClearedRows kept) {
+        final IntArrayList dropped = new IntArrayList();
         for (int number = from; number < to; number++) {
             countsByType[Byte.toUnsignedInt(key.getByte(0))] -= page(number).count();
             bytes -= page(number).usedBytes();
-            pool.release(pages.getInt(number));
+            dropped.addInt(pages.getInt(number));
         }
-        for (int number = to; from < to && number < pages.size(); number++) {
+        if (kept == null) {
+            dropped.forEachInt(pool::release);
+        } else {
+            kept.addRun(dropped);
+        }
+        for (int number = to; number < pages.size(); number++) {
             pages.setInt(number - (to - from), pages.getInt(number));
             prefixes.setLong(number - (to - from), prefixes.getLong(number));
         }
@@ -340,6 +356,46 @@ public final class RowMap {
             prefixes.removeAt(pages.size() - 1);
             pages.removeAt(pages.size() - 1);
         }
+    }
+
+    /** Reverses {@link #dropPages}. No present key may lie between the first and the last of theirs. */
+    void insertPages(final IntArrayList run) {
+        version++;
+        pool.wrap(run.getInt(0), view);
+        setKey(view.buffer(), view.keyOffset(0), view.keyLength(0));
+        final int from = pages.isEmpty() ? 0 : splitAtKey();
+        for (int i = 0; i < run.size(); i++) {
+            pages.addInt(0);
+            prefixes.addLong(0);
+        }
+        for (int number = pages.size() - 1; number >= from + run.size(); number--) {
+            pages.setInt(number, pages.getInt(number - run.size()));
+            prefixes.setLong(number, prefixes.getLong(number - run.size()));
+        }
+        for (int i = 0; i < run.size(); i++) {
+            pages.setInt(from + i, run.getInt(i));
+            final Page page = page(from + i);
+            prefixes.setLong(from + i, page.firstPrefix());
+            countsByType[Byte.toUnsignedInt(key.getByte(0))] += page.count();
+            bytes += page.usedBytes();
+        }
+    }
+
+    /** Makes the rows after {@link #key}, which is absent, start a page. Returns its number. */
+    private int splitAtKey() {
+        final int number = pageOfKey();
+        final int slot = -page(number).search(key, keyLength) - 1;
+        if (slot > 0 && slot < view.count()) {
+            split(number, slot);
+        }
+        return slot == 0 ? number : number + 1;
+    }
+
+    /** Leaves the new page in {@link #secondView}. */
+    private void split(final int number, final int slot) {
+        pages.addInt(number + 1, pool.take(secondView));
+        page(number).moveTo(secondView, slot);
+        prefixes.addLong(number + 1, secondView.firstPrefix());
     }
 
     /** Sets what runs at intervals while rows are scanned. It must not use the map. */

@@ -143,11 +143,6 @@ public final class StagedBatch {
         return table.limits().largeBatchBytes();
     }
 
-    /** Whether {@link #discard} can restore the table without loading it again. */
-    public boolean canUndo() {
-        return undo.isComplete();
-    }
-
     /** Runs a side effect of a change when the open staged batch is appended, or at once if none is open. */
     public void unlessDiscarded(final Runnable action) {
         if (isOpen()) {
@@ -227,10 +222,8 @@ public final class StagedBatch {
     void clear(final DirectBuffer source, final int length) {
         final UnsafeBuffer prefix = new UnsafeBuffer(new byte[length]);
         prefix.putBytes(0, source, 0, length);
-        undo.beforeClear(prefix);
         clearedPrefixes.add(prefix);
-        effectBytes += TableEntry.EFFECT_HEADER_LENGTH + length;
-        table.rows().apply(TableEntry.CLEAR, prefix, 0, length, 0);
+        effectBytes += TableEntry.EFFECT_HEADER_LENGTH + length - undo.clear(prefix);
     }
 
     /**
@@ -295,18 +288,14 @@ public final class StagedBatch {
         }
     }
 
-    /** Restores the table, if a batch is open. If too many rows were cleared, it is loaded again, as after a truncation. */
+    /** Restores the table, if a batch is open. */
     public void discard() {
         if (!isOpen()) {
             return;
         }
         discards++;
         close();
-        if (canUndo()) {
-            undo.undo();
-        } else {
-            table.onTruncated(0);
-        }
+        undo.undo();
         forget();
     }
 

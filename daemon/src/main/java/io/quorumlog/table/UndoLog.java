@@ -4,13 +4,9 @@ import io.quorumlog.codec.record.TableEntry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The previous state of the rows that a {@link StagedBatch} has changed: the old value, followed by a byte of flags. */
+/** The previous state of the rows that a {@link StagedBatch} has changed: the old value, followed by whether it existed. */
 final class UndoLog {
-    private static final int EXISTED = 1;
-    /** The row needs an effect of its own. Otherwise it was only cleared. */
-    private static final int WRITTEN = 2;
-    /** Of the rows that {@code CLEAR} effects delete, only this many are kept. */
-    private static final int MAX_CLEARED_ROWS = 1024;
+
     /** The pages of a larger log are not kept for the next one. */
     private static final int REUSED_BYTES = 256 * 1024;
 
@@ -19,14 +15,15 @@ final class UndoLog {
     }
 
     private final RowMap rows;
+    private final ClearedRows cleared;
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TableEntry.MAX_ROW_BYTES + 1]);
     private final Row current = new Row();
     private final Row old = new Row();
     private RowMap saved = onHeap();
-    private int clearedRows;
 
     UndoLog(final RowMap rows) {
         this.rows = rows;
+        cleared = new ClearedRows(rows);
     }
 
     private static RowMap onHeap() {
@@ -37,43 +34,50 @@ final class UndoLog {
     int beforeWrite(final DirectBuffer key, final int offset, final int keyLength, final int valueLength) {
         final boolean exists = rows.find(key, offset, keyLength, current);
         if (saved.find(key, offset, keyLength, old)) {
-            if ((flags() & WRITTEN) != 0) {
-                return valueLength - (exists ? current.valueLength() : 0);
-            }
-            save(old.buffer(), old.keyOffset(), keyLength, old.valueLength() - 1, EXISTED | WRITTEN);
-        } else if (exists) {
-            save(current.buffer(), current.keyOffset(), keyLength, current.valueLength(), EXISTED | WRITTEN);
+            return valueLength - (exists ? current.valueLength() : 0);
+        }
+        if (exists) {
+            save(current.buffer(), current.keyOffset(), keyLength, current.valueLength(), true);
         } else {
-            save(key, offset, keyLength, 0, WRITTEN);
+            save(key, offset, keyLength, 0, false);
         }
         return TableEntry.EFFECT_HEADER_LENGTH + keyLength + valueLength;
     }
 
-    void beforeClear(final UnsafeBuffer prefix) {
+    /** Deletes the rows with a prefix. Returns the size of the effects that this makes unnecessary. */
+    int clear(final UnsafeBuffer prefix) {
         final int length = prefix.capacity();
-        boolean has = rows.find(prefix, 0, length, current) || rows.findAfter(prefix, 0, length, current);
-        for (; has && isComplete() && startsWith(prefix); has = rows.next(current)) {
-            if (!saved.find(current.buffer(), current.keyOffset(), current.keyLength(), old)) {
-                save(current.buffer(), current.keyOffset(), current.keyLength(), current.valueLength(), EXISTED);
-                clearedRows++;
-            }
+        int effectBytes = 0;
+        // Their earlier changes are undone first, so that the cleared rows are the original ones.
+        boolean has = saved.find(prefix, 0, length, old) || saved.findAfter(prefix, 0, length, old);
+        for (; has && startsWith(prefix); has = saved.next(old)) {
+            effectBytes +=
+                    TableEntry.EFFECT_HEADER_LENGTH + old.keyLength() + (findCurrent() ? current.valueLength() : 0);
+            restoreRow();
         }
+        saved.clear(prefix, 0, length, null);
+        rows.clear(prefix, 0, length, cleared);
+        return effectBytes;
+    }
+
+    private boolean findCurrent() {
+        return rows.find(old.buffer(), old.keyOffset(), old.keyLength(), current);
     }
 
     private boolean startsWith(final UnsafeBuffer prefix) {
-        return prefix.equals(new UnsafeBuffer(
-                current.buffer(), current.keyOffset(), Math.min(prefix.capacity(), current.keyLength())));
+        return prefix.equals(
+                new UnsafeBuffer(old.buffer(), old.keyOffset(), Math.min(prefix.capacity(), old.keyLength())));
     }
 
     private void save(
-            final DirectBuffer row, final int offset, final int keyLength, final int valueLength, final int flags) {
+            final DirectBuffer row,
+            final int offset,
+            final int keyLength,
+            final int valueLength,
+            final boolean existed) {
         scratch.putBytes(0, row, offset, keyLength + valueLength);
-        scratch.putByte(keyLength + valueLength, (byte) flags);
+        scratch.putByte(keyLength + valueLength, (byte) (existed ? 1 : 0));
         saved.apply(TableEntry.PUT, scratch, 0, keyLength, valueLength + 1);
-    }
-
-    private int flags() {
-        return old.buffer().getByte(old.valueOffset() + old.valueLength() - 1);
     }
 
     private boolean first() {
@@ -82,28 +86,26 @@ final class UndoLog {
         return saved.findAfter(scratch, 0, 1, old);
     }
 
-    /** Whether {@link #undo} restores all rows. */
-    boolean isComplete() {
-        return clearedRows <= MAX_CLEARED_ROWS;
-    }
-
     void undo() {
         for (boolean has = first(); has; has = saved.next(old)) {
-            rows.apply(
-                    (flags() & EXISTED) != 0 ? TableEntry.PUT : TableEntry.DELETE,
-                    old.buffer(),
-                    old.keyOffset(),
-                    old.keyLength(),
-                    old.valueLength() - 1);
+            restoreRow();
         }
+        cleared.restore();
+    }
+
+    private void restoreRow() {
+        final int length = old.valueLength() - 1;
+        final boolean existed = old.buffer().getByte(old.valueOffset() + length) != 0;
+        rows.apply(
+                existed ? TableEntry.PUT : TableEntry.DELETE, old.buffer(), old.keyOffset(), old.keyLength(), length);
     }
 
     /** Lists the current state of the written rows. */
     void listChanges(final Effects effects) {
         for (boolean has = first(); has; has = saved.next(old)) {
-            if (rows.find(old.buffer(), old.keyOffset(), old.keyLength(), current)) {
+            if (findCurrent()) {
                 effects.add(TableEntry.PUT, current, current.valueLength());
-            } else if ((flags() & WRITTEN) != 0) {
+            } else {
                 effects.add(TableEntry.DELETE, old, 0);
             }
         }
@@ -116,6 +118,6 @@ final class UndoLog {
     void reset() {
         saved = saved.bytes() > REUSED_BYTES ? onHeap() : saved;
         saved.clear();
-        clearedRows = 0;
+        cleared.release();
     }
 }

@@ -199,7 +199,7 @@ final class TransactionRun implements Transaction.Run {
         if (conflict != null) {
             return TransactionCommands.refuse(reply -> reply.error(conflict), context);
         }
-        // Waiting later would discard the batch at every poll, which may reload the table.
+        // Waiting later would discard the batch at every poll.
         if (Admission.awaitsRoom(request.command(), context)) {
             return Outcome.POLL;
         }
@@ -375,12 +375,7 @@ final class TransactionRun implements Transaction.Run {
         }
     }
 
-    /** Discarding a batch that can't be undone loads the table again, which stops all stream commands. Once is enough. */
     private Outcome retry(final Outcome wait) {
-        if (!batch.canUndo()) {
-            return abort(
-                    "a transaction that deletes this much cannot wait for the disk; nothing was executed, so try again");
-        }
         batch.discard();
         return wait;
     }
