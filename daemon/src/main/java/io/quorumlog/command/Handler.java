@@ -27,11 +27,6 @@ public interface Handler {
         return true;
     }
 
-    /** Starts the reads that it is likely to need, before its transaction holds up all other writes. */
-    default void warmUp(final Request request, final CommandContext context) {
-        prefetch(request, context);
-    }
-
     /** Runs the command, and returns {@code result}, filled in. */
     Result apply(Request request, CommandContext context, Result result);
 

@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.status.Traffic;
+import io.quorumlog.stream.index.RequestCache;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public final class NodeContext {
 
     private final Ports ports;
     private final DiskReads reads;
+    private final RequestCache.Memory requestCaches;
     private final long transferTimeoutNs;
     private final LostTerms lostTerms = new LostTerms();
     private final Result result = new Result();
@@ -43,6 +45,7 @@ public final class NodeContext {
 
     public NodeContext(final Ports ports, final long transferTimeoutNs, final RequestLimits limits) {
         this.limits = limits;
+        requestCaches = new RequestCache.Memory(limits.requestCacheBytes());
         readMemory = new ReadMemory(limits.readBytes());
         writersMemory = new TransactionMemory(limits.queuedBytes());
         this.ports = ports;
@@ -50,6 +53,10 @@ public final class NodeContext {
         iterationNs = ports.consensus().nowNs();
         this.transferTimeoutNs = transferTimeoutNs;
         blockedReaders = new BlockedReaders(ports);
+    }
+
+    public RequestCache newRequestCache() {
+        return new RequestCache(requestCaches);
     }
 
     public DiskReads reads() {

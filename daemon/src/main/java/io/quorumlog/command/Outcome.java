@@ -25,7 +25,7 @@ public enum Outcome {
     /** Retry when this node is known to be up to date, or has waited too long for that. */
     AFTER_FRESH_READ;
 
-    /** A transaction must reach its time limit even if the disk hangs. */
+    /** A request must learn of a leader change even if the disk hangs. */
     private static final long SLOW_READ_NS = 1_000_000_000;
 
     public static final long POLL_NS = 1_000_000;

@@ -17,4 +17,9 @@ public record RequestLimits(
     public static final RequestLimits SMALL = new RequestLimits(MIB, 4 * MIB, 1000, MIB / 4, 8 * MIB);
     /** A transaction holds 8 MiB of data, with 100 bytes of framing per command. */
     public static final RequestLimits LARGE = new RequestLimits(8 * MIB, 32 * MIB, 20_000, 10 * MIB, 12 * MIB);
+
+    /** The heap for the entries that requests keep while they wait for the disk. */
+    public int requestCacheBytes() {
+        return readBytes / 2;
+    }
 }

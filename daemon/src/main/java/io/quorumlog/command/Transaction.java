@@ -1,6 +1,5 @@
 package io.quorumlog.command;
 
-import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.server.Request;
 import java.util.ArrayList;
@@ -56,10 +55,7 @@ public final class Transaction {
     private int payloadBytes;
     private int commands;
     private int commandBytes;
-    private boolean mayReadLog;
-
-    /** How many commands have had their {@link Handler#warmUp}. */
-    public int warmedUp;
+    private @Nullable TransactionReads reads;
 
     private boolean hasLongReply;
 
@@ -90,8 +86,7 @@ public final class Transaction {
         payloadBytes = 0;
         commands = 0;
         commandBytes = 0;
-        mayReadLog = false;
-        warmedUp = 0;
+
         hasLongReply = false;
 
         condition = UNCONDITIONAL;
@@ -159,14 +154,7 @@ public final class Transaction {
         buffer.putLong(at, COMMAND);
         buffer.putInt(at + Long.BYTES, length);
         request.encode(buffer, at + HEADER_LENGTH);
-        final Command command = request.command();
-        hasLongReply |= command.is(CommandFlag.LONG_REPLY);
-        mayReadLog |= hasLongReply
-                || command == Command.XDEL
-                || command == Command.XNACK
-                || command == Command.XGROUP
-                || command == Command.XTRIM
-                || (command == Command.XADD && (Keyword.MINID.isAt(request, 2) || Keyword.MINID.isAt(request, 3)));
+        hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
         commands++;
         commandBytes += length;
         return true;
@@ -249,8 +237,16 @@ public final class Transaction {
         return commandBytes;
     }
 
-    public boolean mayReadLog() {
-        return mayReadLog;
+    /** Null until an attempt has needed the disk. */
+    public @Nullable TransactionReads reads() {
+        return reads;
+    }
+
+    public TransactionReads startReads() {
+        if (reads == null) {
+            reads = new TransactionReads(node.newRequestCache());
+        }
+        return reads;
     }
 
     public boolean hasLongReply() {
@@ -276,6 +272,10 @@ public final class Transaction {
     private void release() {
         if (run != null) {
             run.cancel();
+        }
+        if (reads != null) {
+            reads.cache().release();
+            reads = null;
         }
         memory.release(this, bytes);
         bytes = TransactionMemory.NOTHING;

@@ -51,7 +51,7 @@ public final class DeadLetter {
     /** The log index of a message of the selected stream; 0 if it was deleted. */
     public static long indexOf(final StreamId id, final Streams streams) {
         final StreamTree tree = streams.tree();
-        return tree.contains(id) ? tree.find(tree.rankFrom(id)) : 0;
+        return tree.canFind(id) ? tree.find(tree.rankFrom(id)) : 0;
     }
 
     /** Whether dead letters of one stream can reach another, or it is the same. Changes the selection. */

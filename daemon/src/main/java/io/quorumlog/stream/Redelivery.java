@@ -1,5 +1,6 @@
 package io.quorumlog.stream;
 
+import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.DueIndex;
 import io.quorumlog.stream.group.DueOrder;
 import io.quorumlog.stream.group.GroupWriter;
@@ -44,6 +45,7 @@ public final class Redelivery {
     private final List<DueIndex.Due> exhausted = new ArrayList<>();
 
     private int fresh;
+    private boolean hasGuessed;
 
     public Redelivery(final Streams streams, final long claimMs) {
         this.streams = streams;
@@ -59,12 +61,19 @@ public final class Redelivery {
         if (!streams.hasRoom(false)) {
             nextDueMs = groups.nowMs() + 1000;
         } else if ((claimMs != NO_CLAIM
-                        && !find(DueOrder.IDLE, Math.min(claimMs, groups.nowMs() + 1), most, tree::contains, found))
+                        && !find(
+                                DueOrder.IDLE,
+                                Math.min(claimMs, groups.nowMs() + 1),
+                                most,
+                                id -> mayExist(id, tree),
+                                found))
                 || (policy.redeliverMs() > 0 && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
             return false;
         }
-        if (found.stream().anyMatch(due -> !tree.contains(due.id()))
-                && !find(DueOrder.REDELIVERY, 0, most + DELETED_PER_STEP, unused -> true, found)) {
+        if (hasGuessed) {
+            throw ReadPending.INSTANCE;
+        }
+        if (!allExist(found, tree) && !find(DueOrder.REDELIVERY, 0, most + DELETED_PER_STEP, unused -> true, found)) {
             return false;
         }
         if (takesNew && claimMs == NO_CLAIM) {
@@ -91,6 +100,28 @@ public final class Redelivery {
             tree.loadNodes(tree.rankAfter(groups.row().lastId()), fresh);
         }
         return true;
+    }
+
+    /** The search continues past a node that needs the disk, so that many are read at once. */
+    private boolean mayExist(final StreamId id, final StreamTree tree) {
+        try {
+            return tree.contains(id);
+        } catch (ReadPending e) {
+            if (!streams.reader().reads().mayLookAhead()) {
+                throw e;
+            }
+            hasGuessed = true;
+            return true;
+        }
+    }
+
+    private boolean allExist(final List<DueIndex.Due> found, final StreamTree tree) {
+        try {
+            return found.stream().filter(due -> tree.contains(due.id())).count() == found.size();
+        } catch (ReadPending e) {
+            found.forEach(due -> mayExist(due.id(), tree));
+            throw e;
+        }
     }
 
     private boolean find(
@@ -166,10 +197,10 @@ public final class Redelivery {
             return;
         }
         final boolean wasDeferring = streams.reader().reads().defer(false);
-        streams.reader().beginChange();
+
         final StreamTree tree = streams.tree();
         final long first = tree.rankAfter(groups.row().lastId());
-        final int count = groups.writer().deliver(tree, streams.reader(), fresh, isTracked, groups.nowMs());
+        final int count = groups.writer().deliver(tree, fresh, isTracked, groups.nowMs());
         for (int i = 0; i < count; i++) {
             tree.iterate(first + i);
             ids.add(tree.id());

@@ -78,7 +78,7 @@ public final class Removal {
         if (group != null && !(groups.select(group) && isPending(id))) {
             return ABSENT;
         }
-        final long rank = tree.contains(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
+        final long rank = tree.canFind(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
         if (mode == Mode.DELREF && !dropReferences(id, group)) {
             return UNFINISHED;
         }
@@ -207,6 +207,10 @@ public final class Removal {
 
     /** Returns false if Raft accepts nothing now. */
     public boolean apply() {
+        // The change cannot wait for the disk, and a long plan may have pushed its first nodes out of the cache.
+        for (int i = 0; i < inner.size(); i++) {
+            tree.rankFrom(inner.get(i));
+        }
         final StreamWriter writer = streams.writer();
         if (!(isPlainTrim()
                 ? writer.reserveDeletion(writer.changeBytes())

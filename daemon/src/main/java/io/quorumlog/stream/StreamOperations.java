@@ -31,7 +31,6 @@ public final class StreamOperations {
     private final StreamWriter writer;
     private final Groups groups;
     private final GroupWriter groupWriter;
-    private final IdList live = new IdList();
 
     StreamOperations(final Streams streams) {
         this.streams = streams;
@@ -116,16 +115,8 @@ public final class StreamOperations {
         return true;
     }
 
-    /** Returns how many of the messages existed. */
-    public int deleteMessages(final IdList ids) {
-        // After a removal, the search for a missing ID could enter a node that was not prefetched.
-        live.clear();
-        final StreamTree tree = streams.tree();
-        for (int i = 0; i < ids.size(); i++) {
-            if (tree.contains(ids.get(i)) && !live.contains(ids.get(i))) {
-                live.add(ids.get(i));
-            }
-        }
+    /** Deletes distinct messages that were just found, and returns their number. */
+    public int deleteMessages(final IdList live) {
         if (live.size() == 0) {
             return 0;
         }
@@ -251,8 +242,7 @@ public final class StreamOperations {
         groupWriter.activateConsumer(groups.nowMs());
         // The caller has just read the nodes.
         final boolean wasDeferring = streams.reader().reads().defer(false);
-        final int count =
-                most == 0 ? 0 : groupWriter.deliver(streams.tree(), streams.reader(), most, isTracked, groups.nowMs());
+        final int count = most == 0 ? 0 : groupWriter.deliver(streams.tree(), most, isTracked, groups.nowMs());
         streams.reader().reads().defer(wasDeferring);
         groupWriter.store();
         return count;

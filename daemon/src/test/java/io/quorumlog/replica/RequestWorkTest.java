@@ -167,17 +167,17 @@ class RequestWorkTest {
         assertEquals(names.stream().map(name -> 100 * name + 15).toList(), ids(member.ask()));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID", "XREADGROUP GROUP h c STREAMS s >"})
-    void commandEndsEarlyIfItsNodesDoNotFitTheCache(final String command) {
+    @Test
+    void claimEndsEarlyIfItsNodesDoNotFitTheCache() {
         member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(1 << 20, 2, 32));
         member.ask(adds("s", 1, 2000));
-        member.ask("XGROUP CREATE s g 0", "XGROUP CREATE s h 0");
-        member.ask(times(50, "XREADGROUP GROUP g c STREAMS s >"));
+        final List<Integer> even = range(1, 1000).stream().map(i -> 2 * i).toList();
+        member.ask("XGROUP CREATE s g 0", "XCLAIM s g c 0 " + words(even) + " FORCE JUSTID");
 
-        final List<Integer> reply = ids(member.ask(command));
-        final List<Integer> messages = reply.subList(command.startsWith("XAUTOCLAIM") ? 1 : 0, reply.size());
+        final List<Integer> reply = ids(member.ask("XAUTOCLAIM s g d 0 0 COUNT 1000 JUSTID"));
+        final List<Integer> messages = reply.subList(1, reply.size());
         assertTrue(messages.size() > 50 && messages.size() < 1000, messages.size() + " messages");
-        assertEquals(range(1, messages.size()), messages);
+        assertEquals(even.subList(0, messages.size()), messages);
+        assertEquals(range(1, 1000), ids(member.ask("XREADGROUP GROUP g c STREAMS s >")));
     }
 }

@@ -10,6 +10,7 @@ import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.node.offline.SurvivorBatch;
 import io.quorumlog.raft.Membership;
@@ -62,7 +63,12 @@ final class SingleMember {
 
     /** Starts from the file indexes of all but the newest files. */
     void restart() {
-        start(Recovery.recover(stream.storedFiles(), IDENTITY, 2));
+        restartOn(stream);
+    }
+
+    /** The same, with something between the log and its files. */
+    void restartOn(final RecordStream files) {
+        start(Recovery.recover(stream.storedFiles(), IDENTITY, 2), files);
     }
 
     /** Restarts without the records from a position on, as after {@code --survivor} on a damaged log. */
@@ -80,10 +86,10 @@ final class SingleMember {
         restart();
     }
 
-    private void start(final RecoveredLog recovered) {
+    private void start(final RecoveredLog recovered, final RecordStream files) {
         unreadFiles = recovered.report().unread();
         stream.reopen(recovered);
-        log = new ReplicaLog(stream, recovered, IDENTITY);
+        log = new ReplicaLog(files, recovered, IDENTITY);
         final ReplicaConfig config = new ReplicaConfig(
                 1,
                 Membership.of(1),

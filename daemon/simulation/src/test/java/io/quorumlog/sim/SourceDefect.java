@@ -798,7 +798,7 @@ enum SourceDefect implements KnownMistake {
             WriterPlan.STREAM_BLOCK + 1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "stream/index/StreamReader.java",
+            "stream/index/NodeCache.java",
             " || cached.term != term",
             ""),
     READER_THAT_IS_NEVER_WOKEN(

@@ -11,6 +11,7 @@ import io.quorumlog.command.Prefetch;
 import io.quorumlog.command.Replies;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
+import io.quorumlog.stream.index.RequestCache;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -80,6 +81,7 @@ public final class BlockingRead extends FreshReply {
     private long term;
     private boolean hasChangedParts;
     private BlockedReaders.@Nullable Reader reader;
+    private @Nullable RequestCache cache;
     private boolean mayPark;
     private boolean isEmpty;
 
@@ -130,7 +132,7 @@ public final class BlockingRead extends FreshReply {
         if (denial != null) {
             result.error(denial);
         } else if (context.streams().isReady()) {
-            Prefetch.poll(attempts, result, context);
+            poll(result);
         } else {
             result.outcome(Outcome.POLL);
         }
@@ -160,6 +162,24 @@ public final class BlockingRead extends FreshReply {
                             : consensus.nowNs() + TimeUnit.MILLISECONDS.toNanos(attempts.dueInMs())));
         } else {
             answer(result);
+        }
+    }
+
+    private void poll(final Result result) {
+        context.streams().reader().serve(cache, null);
+        Prefetch.poll(attempts, result, context);
+        context.streams().reader().serve(null, null);
+        if (result.outcome() == Outcome.TAKEN || result.changes() > 0) {
+            releaseCache();
+        } else if (cache == null && result.outcome() == Outcome.AFTER_DISK_READ) {
+            cache = context.node().newRequestCache();
+        }
+    }
+
+    private void releaseCache() {
+        if (cache != null) {
+            cache.release();
+            cache = null;
         }
     }
 
@@ -273,6 +293,7 @@ public final class BlockingRead extends FreshReply {
     @Override
     public void end(final State last) {
         super.end(last);
+        releaseCache();
         unpark();
     }
 

@@ -163,16 +163,6 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         return messages;
     }
 
-    @Override
-    public void warmUp(final Request request, final CommandContext unused) {
-        if (Lookups.selectWithGroup(request, 1, streams)) {
-            if (isAuto) {
-                findCandidates();
-            }
-            streams.tree().lookAhead(claim.candidates, 0, Math.min(most, claim.candidates.size()), false);
-        }
-    }
-
     private void findCandidates() {
         claim.candidates.clear();
         final PendingCursor pending = streams.groups().pending();

@@ -17,6 +17,7 @@ public final class DeleteCommand implements Handler {
     private static final int IDS_PER_PART = 32;
 
     private final IdList ids = new IdList();
+    private final IdList live = new IdList();
     private boolean exists;
 
     @Override
@@ -25,6 +26,7 @@ public final class DeleteCommand implements Handler {
         final RequestState parts = context.request();
         final ArgumentCursor rest = context.node().arguments(request, Math.max(FIRST_ID, parts.position()));
         ids.clear();
+        live.clear();
         exists = Lookups.select(request, 1, streams);
         if (!exists || (parts.position() == 0 && !rest.hasOnlyIds())) {
             return true;
@@ -38,7 +40,9 @@ public final class DeleteCommand implements Handler {
         }
         // The change cannot pause, and nodes of earlier iterations may have left the cache.
         for (int i = 0; i < ids.size(); i++) {
-            tree.rankFrom(ids.get(i));
+            if (tree.canFind(ids.get(i)) && !live.contains(ids.get(i))) {
+                live.add(ids.get(i));
+            }
         }
         return true;
     }
@@ -52,6 +56,6 @@ public final class DeleteCommand implements Handler {
         }
         final ArgumentCursor rest =
                 context.node().arguments(request, Math.max(FIRST_ID, parts.position()) + ids.size());
-        return parts.endPart(context.streams().operations().deleteMessages(ids), rest, result);
+        return parts.endPart(context.streams().operations().deleteMessages(live), rest, result);
     }
 }

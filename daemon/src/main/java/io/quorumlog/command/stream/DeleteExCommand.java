@@ -83,13 +83,6 @@ public final class DeleteExCommand implements Handler, BlockingRead.Attempts {
     }
 
     @Override
-    public void warmUp(final Request request, final CommandContext unused) {
-        if (select()) {
-            streams.tree().lookAhead(ids, 0, Math.min(Lookups.MAX_MESSAGES, ids.size()), false);
-        }
-    }
-
-    @Override
     public Result apply(final Request request, final CommandContext unused, final Result result) {
         // Redis reports an invalid ID only if the stream and the group exist.
         if (ids.size() < count && select()) {

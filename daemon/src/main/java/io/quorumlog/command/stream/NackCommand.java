@@ -103,8 +103,8 @@ public final class NackCommand implements Handler {
         // Otherwise it is released, and the leader moves it when it can.
         if (index > 0
                 && index <= context.log().lastIndex()
-                && context.consensus().diskError(DiskUse.MESSAGES, 0) == null) {
-            streams.reader().message(index, false);
+                && context.consensus().diskError(DiskUse.MESSAGES, 0) == null
+                && streams.reader().prefetchMessage(index)) {
             deadLetterIndex = index;
         }
     }

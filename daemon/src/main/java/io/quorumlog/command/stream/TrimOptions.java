@@ -10,7 +10,6 @@ import io.quorumlog.stream.Removal;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
-import io.quorumlog.stream.index.StreamTree;
 import org.jspecify.annotations.Nullable;
 
 /** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n] [KEEPREF|DELREF|ACKED]} of XADD and XTRIM. Trimming is always exact and complete. */
@@ -20,6 +19,7 @@ final class TrimOptions {
     private long maxLength;
     private boolean isApproximate;
     private long limit;
+    private long belowMinId;
     private Removal.@Nullable Mode mode;
 
     /** The next step, if the trim depends on groups. */
@@ -35,6 +35,7 @@ final class TrimOptions {
         strategy = null;
         isApproximate = false;
         limit = -1;
+        belowMinId = 0;
         mode = null;
         removal = null;
     }
@@ -97,13 +98,13 @@ final class TrimOptions {
         final Streams streams = context.streams();
         final boolean mayRead = streams.work().mayRead();
         if (mayRead && Lookups.select(request, 1, streams)) {
-            final long excess = excess(streams);
+            belowMinId = strategy == Keyword.MINID ? streams.tree().rankFrom(minId) - streams.row().trimmed : 0;
             if (mode != null && mode != Removal.Mode.KEEPREF) {
                 removal = new Removal(streams, mode);
                 final long length = streams.row().length();
                 examined.set(context.request().examined);
                 isComplete = strategy == Keyword.MINID
-                        ? removal.trim(excess, streams.row().trimmed + excess, examined)
+                        ? removal.trim(belowMinId, streams.row().trimmed + belowMinId, examined)
                         : removal.trim(
                                 length + (request.command() == Command.XADD ? 1 : 0) - maxLength,
                                 streams.row().trimmed + length,
@@ -132,8 +133,8 @@ final class TrimOptions {
     /** How many of the selected stream's oldest messages must be removed. */
     long excess(final Streams streams) {
         if (strategy == Keyword.MINID) {
-            final StreamTree tree = streams.tree();
-            return tree.rankFrom(minId) - tree.first();
+            // XADD has added its message since the prefetch.
+            return streams.row().lastId().compare(minId) < 0 ? streams.row().length() : belowMinId;
         }
         return strategy == null ? 0 : Math.max(0, streams.row().length() - maxLength);
     }

@@ -1,6 +1,5 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
@@ -171,7 +170,10 @@ public final class XReadGroup extends StreamsRead {
         }
         parts = null;
         // A message for a stream that an earlier part has passed would wake nobody again.
-        if (answeredStreams == 0 && continues && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
+        if (answeredStreams == 0
+                && continues
+                && !streams.reader().isDryRun()
+                && sources.stream().anyMatch(source -> !select(source) || hasNew())) {
             return result.outcome(Outcome.YIELD).changes(changes);
         }
         nextDueMs = continues && (claimMs != Redelivery.NO_CLAIM || hasPolicy)
@@ -285,7 +287,9 @@ public final class XReadGroup extends StreamsRead {
                     return outcome;
                 }
             } catch (ReadPending e) {
-                return Outcome.AFTER_DISK_READ;
+                if (!streams.reader().isDryRun()) {
+                    return Outcome.AFTER_DISK_READ;
+                }
             }
         }
         return Outcome.TAKEN;
@@ -349,16 +353,6 @@ public final class XReadGroup extends StreamsRead {
         }
     }
 
-    @Override
-    public void warmUp(final Request request, final CommandContext unused) {
-        for (final Source source : sources) {
-            if (source.after() == null && select(source)) {
-                loadNew(Math.min(
-                        count > 0 ? count : Long.MAX_VALUE, Math.max(1, Lookups.MAX_MESSAGES / sources.size())));
-            }
-        }
-    }
-
     private boolean hasNew() {
         return streams.tree().hasAfter(groups.row().lastId());
     }
@@ -393,8 +387,7 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.TAKEN;
         }
         loadNew(most);
-        // Its nodes are cached now, so they do not shorten the delivery.
-        streams.reader().beginChange();
+
         final StreamId from = groups.row().lastId().copy();
         expectReply(source.name().capacity());
         final int delivered = streams.operations().deliver(most, !isNoAck);
@@ -449,7 +442,7 @@ public final class XReadGroup extends StreamsRead {
             return Outcome.YIELD;
         }
         if (ids.size() > 0) {
-            streams.tree().rankFrom(ids.get(0)); // So that the part is not empty.
+            streams.tree().contains(ids.get(0)); // So that the part is not empty.
         }
 
         final int counted = isUncounted ? 0 : ids.size();

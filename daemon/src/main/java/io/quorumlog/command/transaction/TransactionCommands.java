@@ -16,6 +16,7 @@ import io.quorumlog.command.Replies;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
+import io.quorumlog.command.TransactionReads;
 import io.quorumlog.command.Value;
 import io.quorumlog.command.reply.ReplyStage;
 import io.quorumlog.command.writer.BatchAppends;
@@ -125,13 +126,25 @@ public final class TransactionCommands {
             return refuse(Replies::nullArray, context);
         }
         if (isStaged) {
-            final boolean mustWait = !context.streams().work().mayRead()
-                    || (smallLimit != null && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
-            return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
+            return startRun(context, handlers);
         }
         return transaction.appends() == 0
                 ? send(Value.EMPTY_ARRAY, context)
                 : reply(BatchAppends.append(context, context.node().newResult()), context);
+    }
+
+    private static Outcome startRun(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+        final Transaction transaction = context.transaction();
+        final TransactionReads reads = transaction.reads();
+        final Outcome loading = reads == null ? null : reads.load(context);
+        if (loading != null) {
+            return loading;
+        }
+        final boolean mustWait = !context.streams().work().mayRead()
+                || (transaction.smallLimit() != null
+                        && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
+        return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
     }
 
     /** Returns null if the transaction's appends can be made now. */

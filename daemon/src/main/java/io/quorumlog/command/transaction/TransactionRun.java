@@ -23,16 +23,15 @@ import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.Result;
 import io.quorumlog.command.Route;
 import io.quorumlog.command.Transaction;
+import io.quorumlog.command.TransactionReads;
 import io.quorumlog.command.Value;
 import io.quorumlog.command.writer.BatchAppends;
-import io.quorumlog.log.DiskWait;
-import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.stream.index.CacheMisses;
 import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -43,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link StagedBatch}, and
  * their results are collected. The batch is appended only if all of them have ended within the limits.
  * A long transaction pauses between iterations, and holds the table meanwhile.
+ *
+ * <p>It never waits for the disk. After a cache miss it continues as a dry run, which lists what {@link TransactionReads} must load
+ * for the next attempt, and is then discarded.
  */
 final class TransactionRun implements Transaction.Run {
     /** The commands whose work follows from their request, so that they need no time limit. */
@@ -79,6 +81,7 @@ final class TransactionRun implements Transaction.Run {
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final ReplyPlan replies;
     private final WorkBudget work;
+    private final CacheMisses misses = new CacheMisses();
     private final @Nullable String obstacle;
     private final long startNs;
     private int maxSeconds = Integer.MAX_VALUE;
@@ -90,6 +93,9 @@ final class TransactionRun implements Transaction.Run {
     private @Nullable Request current;
     private Result.@Nullable Blocking blocking;
     private int messages;
+
+    /** The command and the argument at which the first cache miss has happened. */
+    private long progress;
 
     TransactionRun(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         this.context = context;
@@ -107,10 +113,7 @@ final class TransactionRun implements Transaction.Run {
     }
 
     Outcome start() {
-        final Outcome warming = warmUp();
-        if (warming != null) {
-            return warming;
-        }
+
         final boolean isWriter = context.auth().permission().implies(Permission.APPEND);
         boolean mayChange = transaction.appends() > 0;
         for (final DirectBuffer queued : requests) {
@@ -142,34 +145,6 @@ final class TransactionRun implements Transaction.Run {
         appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
         return resume();
-    }
-
-    /** Returns null when the commands' index nodes are cached, as far as they can be known in advance. */
-    private @Nullable Outcome warmUp() {
-        final DiskReads reads = context.node().reads();
-        final long started = reads.started();
-        boolean isPending = false;
-        int end = transaction.mayReadLog() ? requests.size() : 0;
-        for (int i = transaction.warmedUp; i < end && work.mayRead(); i++) {
-            final DirectBuffer queued = requests.get(i);
-            isPending |= (queued != null && !new DiskWait(reads).run(() -> warmUp(parse(queued))))
-                    || reads.started() > started;
-            context.request().restart();
-            transaction.warmedUp = isPending ? transaction.warmedUp : i + 1;
-            end = isPending ? Math.min(end, transaction.warmedUp + DiskReads.LOOK_AHEAD) : end;
-        }
-        if (isPending) {
-            context.diskWait().onPending();
-            return Outcome.AFTER_DISK_READ;
-        }
-        return transaction.warmedUp < end ? Outcome.YIELD : null;
-    }
-
-    private void warmUp(final Request request) {
-        final Handler handler = handlers.apply(request.command(), context);
-        if (syntaxError(handler, request) == null) {
-            handler.warmUp(request, context);
-        }
     }
 
     private void onBatchEnded() {
@@ -216,7 +191,10 @@ final class TransactionRun implements Transaction.Run {
     @Override
     public Outcome resume() {
         work.addReads(-EXTRA_READS);
+        final TransactionReads loaded = transaction.reads();
+        context.streams().reader().serve(loaded == null ? null : loaded.cache(), misses);
         final Outcome outcome = runSlice();
+        context.streams().reader().serve(null, null);
         work.addReads(EXTRA_READS);
         if (batch.isOpen()) {
             transaction.suspend(this, context.consensus().nowNs());
@@ -249,7 +227,18 @@ final class TransactionRun implements Transaction.Run {
                 : Outcome.POLL;
     }
 
+    private Outcome endDryRun() {
+        final boolean hasSpilled = batch.spills();
+        batch.discard();
+        return transaction.startReads().onAttempt(misses, progress, hasSpilled)
+                ? Outcome.YIELD
+                : fail("this transaction reads more old data than fits in memory; nothing was executed, so split it");
+    }
+
     private Outcome writeNodes() {
+        if (!misses.isEmpty()) {
+            return endDryRun();
+        }
         isWritingNodes = !context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
         final Outcome failure = checkLimits();
         if (failure != null) {
@@ -260,7 +249,13 @@ final class TransactionRun implements Transaction.Run {
 
     /** Scattered deletions can change more index nodes than a batch holds. The next attempt then spills them. */
     private @Nullable Outcome checkLimits() {
-        if (isOversized() && batch.hasNoSpillsLeft() && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
+        if (misses.isFull()) {
+            return endDryRun();
+        }
+        if (misses.isEmpty()
+                && isOversized()
+                && batch.hasNoSpillsLeft()
+                && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
             transaction.allowSpills(2 * Math.max(deletedIds, transaction.spills()));
             batch.discard();
             return Outcome.YIELD;
@@ -320,6 +315,9 @@ final class TransactionRun implements Transaction.Run {
             return null;
         }
         work.addSteps(STEPS_PER_COMMAND);
+        progress = misses.isEmpty()
+                ? (long) position << Integer.SIZE | context.request().position()
+                : progress;
         current = current == null ? parse(queued) : current;
         final Result result = blocking == null
                 ? attempt(current, context.node().newResult())
@@ -330,16 +328,21 @@ final class TransactionRun implements Transaction.Run {
         }
         if (result.outcome() == Outcome.TAKEN) {
             collect(result);
-            position++;
-            current = null;
-            blocking = null;
-            context.request().restart();
-        } else if (result.outcome() == Outcome.AFTER_DISK_READ) {
-            return Objects.requireNonNullElse(checkLimits(), Outcome.AFTER_DISK_READ);
+            nextCommand();
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ && !misses.isEmpty()) {
+            context.diskWait().cancel();
+            nextCommand();
         } else if (result.outcome() != Outcome.YIELD) {
             return retry(result.outcome());
         }
         return checkLimits();
+    }
+
+    private void nextCommand() {
+        position++;
+        current = null;
+        blocking = null;
+        context.request().restart();
     }
 
     /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
@@ -356,7 +359,7 @@ final class TransactionRun implements Transaction.Run {
         }
         handler.apply(request, context, result);
         if (handler.route(request) == Route.FRESH_READ || request.command() == Command.XREADGROUP) {
-            context.node().traffic().countRead();
+            batch.unlessDiscarded(context.node().traffic()::countRead);
         }
         blocking = result.value() instanceof Result.Blocking command ? command : null;
         return blocking == null ? result : Prefetch.poll(blocking, result, context);
@@ -411,8 +414,13 @@ final class TransactionRun implements Transaction.Run {
         return subject + " limited to " + bytes / 1024 + " KiB; nothing was executed";
     }
 
-    /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
+    /** A dry run's failure may result from its guesses. */
     private Outcome abort(final String reason) {
+        return misses.isEmpty() ? fail(reason) : endDryRun();
+    }
+
+    /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
+    private Outcome fail(final String reason) {
         batch.discard();
         transaction.abort(reason);
         return context.fail("EXECABORT " + reason);

@@ -1,6 +1,7 @@
 package io.quorumlog.stream.group;
 
 import io.quorumlog.stream.index.StreamId;
+import io.quorumlog.table.StagedBatch;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -28,6 +29,9 @@ public final class DueIndex {
         long boundMs;
         int runs;
 
+        /** Whether a transaction has set the bound, which is wrong if that is discarded. */
+        boolean isStaged;
+
         Range(final StreamId start, final long boundMs, final int runs) {
             this.start = start;
             this.boundMs = boundMs;
@@ -40,6 +44,8 @@ public final class DueIndex {
     private final int rangeRuns;
     private final TreeMap<StreamId, Range> ranges = new TreeMap<>(StreamId::compare);
     private long boundMs = Long.MIN_VALUE;
+    private boolean isStaged;
+    private long discards;
 
     DueIndex(final Groups groups, final DueOrder order, final int rangeRuns) {
         this.groups = groups;
@@ -50,8 +56,31 @@ public final class DueIndex {
 
     private Range add(final StreamId start, final long bound) {
         final Range range = new Range(start, bound, rangeRuns);
+        range.isStaged = isStaged;
         ranges.put(start, range);
         return range;
+    }
+
+    /** To be called before each use. */
+    DueIndex follow(final StagedBatch staged) {
+        if (isStaged && discards != staged.discards()) {
+            endTransaction(false);
+        }
+        if (!isStaged && staged.isOpen()) {
+            isStaged = true;
+            discards = staged.discards();
+            staged.unlessDiscarded(() -> endTransaction(true));
+        }
+        return this;
+    }
+
+    private void endTransaction(final boolean isAppended) {
+        isStaged = false;
+        for (final Range range : ranges.values()) {
+            range.boundMs = range.isStaged && !isAppended ? Long.MIN_VALUE : range.boundMs;
+            range.isStaged = false;
+            boundMs = Math.min(boundMs, range.boundMs);
+        }
     }
 
     /** No message is due before this. */
@@ -132,6 +161,7 @@ public final class DueIndex {
             }
             range.boundMs = earliestMs;
             range.runs = runs;
+            range.isStaged = isStaged;
         }
 
         private long readRun() {
@@ -164,6 +194,7 @@ public final class DueIndex {
             boundMs = Math.min(boundMs, range.boundMs);
             if (previous.runs + range.runs < rangeRuns) {
                 previous.runs += range.runs;
+                previous.isStaged |= range.isStaged;
                 previous.boundMs = Math.min(previous.boundMs, range.boundMs);
                 all.remove();
             } else {

@@ -9,7 +9,6 @@ import org.agrona.collections.Long2ObjectHashMap;
 /** Keeps the {@link DueIndex}es of large groups for as long as this member makes all changes to the table. */
 public final class DueIndexes {
     private static final int MAX_GROUPS = 4096;
-    private static final long NONE = -1;
 
     private final Groups groups;
     private final ReplicaLog log;
@@ -19,9 +18,6 @@ public final class DueIndexes {
     private final StreamId lastId = new StreamId();
     private long term;
     private long usedMs;
-
-    /** The number of discarded transactions when one last used an index, unless that one was appended. */
-    private long discards = NONE;
 
     DueIndexes(final Groups groups, final ReplicaLog log, final StagedBatch staged, final int rangeRuns) {
         this.groups = groups;
@@ -33,28 +29,23 @@ public final class DueIndexes {
     /** That of the selected group. */
     @SuppressWarnings("EnumOrdinal")
     public DueIndex of(final DueOrder order) {
-        if (term != log.term()
-                || groups.isInFuture(usedMs)
-                || byGroup.size() > MAX_GROUPS
-                || (discards != NONE && discards != staged.discards())) {
+        if (term != log.term() || groups.isInFuture(usedMs) || byGroup.size() > MAX_GROUPS) {
             byGroup.clear();
             term = log.term();
-            discards = NONE;
         }
         usedMs = groups.nowMs();
         if (groups.row().pending() <= rangeRuns) {
             forget();
             return new DueIndex(groups, order, rangeRuns);
         }
-        if (staged.isOpen() && discards == NONE) {
-            discards = staged.discards();
-            staged.unlessDiscarded(() -> discards = NONE);
-        }
-        return byGroup.computeIfAbsent(
+
+        return byGroup
+                .computeIfAbsent(
                         groups.row().number,
                         unused -> Stream.of(DueOrder.values())
                                 .map(each -> new DueIndex(groups, each, rangeRuns))
-                                .toArray(DueIndex[]::new))[order.ordinal()];
+                                .toArray(DueIndex[]::new))[order.ordinal()]
+                .follow(staged);
     }
 
     void forget() {

@@ -4,7 +4,6 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.stream.index.StreamId;
-import io.quorumlog.stream.index.StreamReader;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
@@ -275,20 +274,16 @@ public final class GroupWriter {
     }
 
     /**
-     * Delivers new messages to the active consumer, as many as the reservation and the reader allow. Returns their number.
+     * Delivers new messages to the active consumer, as many as the reservation allows. Returns their number.
      *
      * @param most at most the group's lag
      * @param isTracked whether they become pending
      */
-    public int deliver(
-            final StreamTree tree,
-            final StreamReader reader,
-            final int most,
-            final boolean isTracked,
-            final long nowMs) {
+    public int deliver(final StreamTree tree, final int most, final boolean isTracked, final long nowMs) {
+
         final long first = tree.rankAfter(group.lastId);
         int count = 0;
-        for (; count < most && (count == 0 || reader.mayExtendChange()) && (!isTracked || mayAssign()); count++) {
+        for (; count < most && (!isTracked || mayAssign()); count++) {
             tree.iterate(first + count);
             moveTo(tree.id(), entriesReadWith(tree.id(), first + count == tree.first()));
             if (isTracked) {

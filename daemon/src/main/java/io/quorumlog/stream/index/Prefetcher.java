@@ -19,7 +19,7 @@ public final class Prefetcher {
     public boolean load(final IdList ids, final int end, final StreamTree tree, final WorkBudget work) {
         while (done < end) {
             try {
-                tree.rankFrom(ids.get(done));
+                tree.contains(ids.get(done));
             } catch (ReadPending e) {
                 tree.lookAhead(ids, done + 1, Math.min(end, done + DiskReads.LOOK_AHEAD), false);
                 throw e;

@@ -133,9 +133,15 @@ public final class StreamIndex {
         final int last = child.size() - 1;
         final long index = last == 0
                 ? child.index(0)
-                : proposer.staged().isOpen() ? reader.dirty.put(list.index(slot), child) : appendNode(child);
+                : proposer.staged().isOpen() ? reader.dirty.put(list.index(slot), child) : appendAndCache(child);
         list.set(slot, child.ms(last), child.sequence(last), index, count - removed, child.oldest());
         return removed;
+    }
+
+    private long appendAndCache(final Pointers list) {
+        final long index = appendNode(list);
+        reader.onAppended(index, list);
+        return index;
     }
 
     /** Removes all messages. */

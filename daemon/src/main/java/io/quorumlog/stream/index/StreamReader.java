@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * that commands can pause before they delay a heartbeat.
  */
 public final class StreamReader {
-    /** About 600 KiB when all are used. */
-    private static final int CACHE_BITS = 10;
 
     /** A message that is at most this many entries from the previous one is cheap to find. */
     private static final int NEAR_ENTRIES = 64;
@@ -27,6 +25,7 @@ public final class StreamReader {
     private static final int NODES_PER_CHANGE = 128;
 
     private static final int STEPS_PER_NODE = 2;
+    private static final int STEPS_PER_MISS = 200;
 
     private final ReplicaLog log;
     private final Proposer proposer;
@@ -36,22 +35,13 @@ public final class StreamReader {
     private final EntryCursor ahead = new EntryCursor(1);
     private final EntryCursor nodes = new EntryCursor(1);
     private final Varints input = new Varints();
-    private final @Nullable CachedNode[] cache = new CachedNode[1 << CACHE_BITS];
+    private final NodeCache cache = new NodeCache();
     private final Pointers stagedNode = new Pointers();
 
     final DirtyNodes dirty = new DirtyNodes();
-    private long changes;
+    private @Nullable RequestCache requestCache;
+    private @Nullable CacheMisses misses;
     private long nodesOfChange;
-
-    /** Index and term identify an entry, so a node that another leader has replaced is never found. */
-    private static final class CachedNode {
-        final Pointers pointers = new Pointers();
-        long index;
-        long term;
-        // The node that this one has evicted, and during which change.
-        long evictedIndex;
-        long change;
-    }
 
     /** A search counts as at least {@code readsPerSearch} reads, even if it reads only memory. */
     public StreamReader(
@@ -62,9 +52,25 @@ public final class StreamReader {
         this.readsPerSearch = readsPerSearch;
     }
 
+    /** Sets the cache of the request that runs now, and where a transaction records what it lacks. Both are null otherwise. */
+    public void serve(final @Nullable RequestCache newCache, final @Nullable CacheMisses newMisses) {
+        requestCache = newCache;
+        misses = newMisses;
+    }
+
+    /** Whether the running transaction will be discarded, and only continues to find out what else it needs from the disk. */
+    public boolean isDryRun() {
+        return misses != null && !misses.isEmpty();
+    }
+
+    /** How many entries the running request has loaded so far. */
+    int loadedEntries() {
+        return requestCache == null ? 0 : requestCache.size();
+    }
+
     /** Starts a change that cannot pause, but may end early. */
     public void beginChange() {
-        changes++;
+
         nodesOfChange = 0;
     }
 
@@ -81,6 +87,38 @@ public final class StreamReader {
     public LogRecord message(final long index, final boolean isVerified) {
         final boolean isFar = Math.abs(index - messages.index()) > NEAR_ENTRIES;
         return read(messages, index, RecordKind.MESSAGE, isVerified, isFar);
+    }
+
+    /** Reads all that the next call of {@link #message} needs. Returns false if a dry run must do without the message. */
+    public boolean prefetchMessage(final long index) {
+        messages.seek(0); // That call will search too.
+        try {
+            message(index, false);
+            return true;
+        } catch (ReadPending e) {
+            return assume(false, e);
+        }
+    }
+
+    /** Lets a dry run continue with a guess, and any other caller wait for the disk. */
+    boolean assume(final boolean guess, final ReadPending pending) {
+        if (!isDryRun()) {
+            throw pending;
+        }
+        return guess;
+    }
+
+    /** Adds an entry to a request's cache, unless it has left the log. */
+    void load(final long index, final RequestCache target) {
+        if (index > log.baseIndex() && index <= log.lastIndex()) {
+            budget.addReads(1);
+            target.put(readLog(nodes, index, true));
+        }
+    }
+
+    /** Caches a node that the change which has appended it may read again. */
+    void onAppended(final long index, final Pointers node) {
+        cache.put(index, log.termAt(index)).addAll(node);
     }
 
     public DiskReads reads() {
@@ -111,26 +149,15 @@ public final class StreamReader {
             return stagedNode.clear().addEncoded(input.wrap(payload, Long.BYTES, payload.capacity() - Long.BYTES));
         }
         checkStored(index);
-        final int slot = (int) ((index * 0x9E37_79B9_7F4A_7C15L) >>> (Long.SIZE - CACHE_BITS));
-        CachedNode cached = cache[slot];
-        if (cached == null) {
-            cached = new CachedNode();
-            cache[slot] = cached;
-        }
         final long term = log.termAt(index);
-        if (cached.index != index || cached.term != term) {
-            final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
-            input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
-            cached.pointers.clear().addEncoded(input);
-            // Two nodes on one path may share a slot. Reading them in turn needs no disk, and must not shorten a
-            // change.
-            nodesOfChange += cached.change == changes && cached.evictedIndex == index ? 0 : 1;
-            cached.evictedIndex = cached.index;
-            cached.change = changes;
-            cached.index = index;
-            cached.term = term;
+        final Pointers cached = cache.get(index, term);
+        if (cached != null) {
+            return cached;
         }
-        return cached.pointers;
+        final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
+        input.wrap(entry.buffer(), LogRecord.HEADER_LENGTH + Long.BYTES, entry.payloadLength() - Long.BYTES);
+        nodesOfChange++;
+        return cache.put(index, term).addEncoded(input);
     }
 
     private LogRecord read(
@@ -141,12 +168,47 @@ public final class StreamReader {
             final boolean isSearch) {
         checkStored(index);
         final long readsBefore = log.reader().diskReads();
-        log.reader().moveTo(cursor, index);
-        final LogRecord entry = log.reader().nextWhole(cursor, isVerified);
+        final LogRecord entry = readForRequest(cursor, index, isVerified);
         budget.addReads(Math.max(isSearch ? readsPerSearch : 0, log.reader().diskReads() - readsBefore));
         final byte found = entry.kind() == RecordKind.COPY ? RecordKind.MESSAGE : entry.kind();
         Invariant.check(found == kind, "a stream points to another kind (index, kind)", index, entry.kind());
         return entry;
+    }
+
+    private LogRecord readForRequest(final EntryCursor cursor, final long index, final boolean isVerified) {
+        final LogRecord kept = requestCache == null ? null : requestCache.get(index, log.termAt(index));
+        if (kept != null) {
+            return kept;
+        }
+        // A dry run only lists further entries while the disk is busy.
+        if (misses != null
+                && isDryRun()
+                && reads().isDeferring()
+                && (misses.contains(index) || !reads().mayLookAhead())) {
+            throw onMiss(index);
+        }
+        try {
+            final LogRecord entry = readLog(cursor, index, isVerified || requestCache != null);
+            if (requestCache != null) {
+                requestCache.put(entry);
+            }
+            return entry;
+        } catch (ReadPending e) {
+            throw onMiss(index);
+        }
+    }
+
+    private ReadPending onMiss(final long index) {
+        if (misses != null) {
+            misses.add(index);
+            budget.addSteps(STEPS_PER_MISS);
+        }
+        return ReadPending.INSTANCE;
+    }
+
+    private LogRecord readLog(final EntryCursor cursor, final long index, final boolean isVerified) {
+        log.reader().moveTo(cursor, index);
+        return log.reader().nextWhole(cursor, isVerified);
     }
 
     private void checkStored(final long index) {

@@ -11,6 +11,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * trimmed ones. A search never enters a node without a live message, because its file may be gone.
  */
 public final class StreamTree {
+    private static final int MAX_LEAVES_AHEAD = 2048;
+
     public final Pointers root = new Pointers();
 
     private final StreamReader reader;
@@ -101,12 +103,16 @@ public final class StreamTree {
                 foundSlot = slot;
                 return rank;
             }
-            list = reader.node(list.index(slot));
+            list = node(list.index(slot), Math.max(first, rank), order == 0);
         }
     }
 
     /** The log index of the live message with this rank. Its ID is then in {@link #id()}. */
     public long find(final long rank) {
+        return find(rank, false);
+    }
+
+    private long find(final long rank, final boolean isSequential) {
         Invariant.check(rank >= first && rank < end, "a message is not live (rank, first)", rank, first);
         Pointers list = root;
         long rest = rank;
@@ -121,7 +127,21 @@ public final class StreamTree {
                 foundSlot = slot;
                 return list.index(slot);
             }
-            list = reader.node(list.index(slot));
+            list = node(list.index(slot), rank, isSequential);
+        }
+    }
+
+    /** A transaction's later commands may continue a sequential read. Doubling what it has loaded keeps its attempts few. */
+    private Pointers node(final long index, final long rank, final boolean isSequential) {
+        final boolean wasDryRun = reader.isDryRun();
+        try {
+            return reader.node(index);
+        } catch (ReadPending e) {
+            if (isSequential && !wasDryRun && reader.isDryRun()) {
+                final long leaves = Math.min(MAX_LEAVES_AHEAD, reader.loadedEntries());
+                loadNodes(rank, Math.min(end - rank, leaves * Pointers.MAX_FAN_OUT));
+            }
+            throw e;
         }
     }
 
@@ -136,7 +156,7 @@ public final class StreamTree {
     }
 
     private void enterLeaf(final long rank) {
-        find(rank);
+        find(rank, true);
         int from = foundSlot;
         int to = foundSlot + 1;
         while (from > 0 && foundList.count(from - 1) == 1) {
@@ -168,7 +188,8 @@ public final class StreamTree {
     public void loadNodes(final long from, final long count) {
         boolean isPending = false;
         for (long rank = from;
-                rank < from + count && (!isPending || reader.reads().mayLookAhead()); ) {
+                rank < from + count
+                        && (!isPending || reader.isDryRun() || reader.reads().mayLookAhead()); ) {
             try {
                 enterLeaf(rank);
                 rank = leafEnd;
@@ -203,8 +224,25 @@ public final class StreamTree {
         return id;
     }
 
-    /** Whether it has a live message with this ID. */
+    /** Whether it has a live message with this ID. A dry run assumes so if it lacks a node. */
     public boolean contains(final StreamId wanted) {
+        try {
+            return search(wanted);
+        } catch (ReadPending e) {
+            return reader.assume(true, e);
+        }
+    }
+
+    /** The same for a caller that then needs the message's nodes, so a dry run assumes that it is absent. */
+    public boolean canFind(final StreamId wanted) {
+        try {
+            return search(wanted);
+        } catch (ReadPending e) {
+            return reader.assume(false, e);
+        }
+    }
+
+    private boolean search(final StreamId wanted) {
         final long rank = rankFrom(wanted);
         return rank < end
                 && foundSlot < foundList.size()

@@ -1,0 +1,235 @@
+package io.quorumlog.replica;
+
+import static io.quorumlog.replica.GroupReplies.adds;
+import static io.quorumlog.replica.GroupReplies.ids;
+import static io.quorumlog.replica.GroupReplies.range;
+import static io.quorumlog.replica.StreamTransactionTest.each;
+import static io.quorumlog.replica.StreamTransactionTest.exec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.seeds.Seeds;
+import io.quorumlog.table.TableLimits;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that need the disk hold up nobody, always end, and act as on a member that has everything in memory. */
+class SlowDiskTest {
+    private static final TableLimits LARGE = TableLimits.DEFAULT.withLargeRequests(true);
+
+    private SingleMember cold;
+    private SingleMember warm;
+    private SlowDisk disk;
+
+    private void start(final TableLimits limits, final int messages, final String... more) {
+        cold = new SingleMember(4 << 20, limits);
+        warm = new SingleMember(4 << 20, limits);
+        for (final SingleMember member : List.of(cold, warm)) {
+            member.ask(adds("s", 1, messages));
+            member.ask("XGROUP CREATE s g 0", "XGROUP CREATE tail g 0 MKSTREAM");
+            member.ask(more);
+        }
+        dropCaches();
+    }
+
+    private void dropCaches() {
+        disk = new SlowDisk(cold.stream);
+        cold.restartOn(disk);
+        cold.ask("DBSIZE");
+        disk.dropCache();
+        cold.ask("APPEND " + "x".repeat(5000)); // The search for a new entry then passes no old one.
+    }
+
+    private ReplicaClient execOnHungDisk(final String... commands) {
+        disk.delay = Integer.MAX_VALUE;
+        final ReplicaClient client = cold.connect();
+        client.ask("WATCH watched", "MULTI");
+        client.ask(commands);
+        client.send("EXEC");
+        cold.idle(1);
+        assertEquals("", client.replies());
+        return client;
+    }
+
+    private void assertSame(final String... requests) {
+        assertEquals(warm.ask(requests), cold.ask(requests));
+    }
+
+    private void assertSameState() {
+        List.of("DBSIZE", "XRANGE s - +", "XPENDING s g", "XPENDING s p", "XLEN dead", "XLEN out")
+                .forEach(this::assertSame);
+    }
+
+    private static String scattered(final int count, final int messages) {
+        return String.join(" ", each(count, i -> Long.toString(1 + i * 7919L % messages)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XGROUP CREATE s new 0;XREADGROUP GROUP new c COUNT 900 STREAMS s >",
+                "XADD out 1 f v;XADD s NOMKSTREAM KEEPREF MINID 1500 9999 f v",
+                "XGROUP DESTROY s g;XDEL s 700 1700",
+                "XGROUP CREATE s p 0;XCLAIM s p c 0 700 FORCE;XACKDEL s p IDS 1 700",
+                "XGROUP POLICY s g MAXDELIVER 5 DEADLETTER dead;XNACK s g FATAL IDS 2 700 900"
+            })
+    void transactionThatWaitsForTheDiskHoldsUpNobody(final String commands) {
+        start(LARGE, 3000, each(1000, i -> "XREADGROUP GROUP g c" + i + " COUNT 1 STREAMS s >"));
+        final ReplicaClient waiting = execOnHungDisk(commands.split(";", -1));
+
+        for (final String request : List.of("XADD tail 1 f v", "XREADGROUP GROUP g c STREAMS tail >")) {
+            cold.client.send(request);
+            cold.iterate();
+            assertEquals(warm.ask(request), cold.client.replies());
+        }
+        assertSame("XPENDING s g", "DBSIZE");
+        disk.delay = 3;
+        assertEquals(exec(warm.client, commands.split(";", -1)), waiting.ask());
+        assertSameState();
+    }
+
+    @Test
+    void conditionsAreCheckedAgainAfterTheWait() {
+        start(LARGE, 3000);
+        final ReplicaClient conditional = execOnHungDisk("XADD out IFLAST 0 5 f v", "XDEL s 700");
+        assertSame("XADD out 1 f v");
+        disk.delay = 3;
+        assertEquals("-CONFLICT last is 1-0", conditional.ask());
+
+        final ReplicaClient watching = execOnHungDisk("XDEL s 1700");
+        assertSame("XADD watched 1 f v");
+        disk.delay = 3;
+        assertEquals("*-1", watching.ask());
+        assertSameState();
+    }
+
+    @Test
+    void messagesThatADryRunHasRedeliveredAreStillDue() {
+        start(LARGE.withStreams(1 << 20, 16, 4), 3000, "XGROUP POLICY s g REDELIVER 60000");
+        cold.ask(each(100, i -> "XREADGROUP GROUP g c" + i + " COUNT 1 STREAMS s >"));
+        cold.clockJumpMs = 61_000;
+        final String read = "XREADGROUP GROUP g d COUNT 100 STREAMS s >";
+        execOnHungDisk(read, read, "XDEL s 1700").session.close();
+        disk.delay = 3;
+        assertEquals(range(1, 100), ids(cold.ask(read)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XDEL s %s", "XCLAIM s g c 0 %s FORCE JUSTID", "XDELEX s ACKED IDS 1500 %s"})
+    void commandThatNeedsMoreThanTheCachesHoldReadsInParallel(final String command) {
+        start(LARGE.withStreams(1 << 20, 3, 128), 30_000);
+        disk.cachedPages = 250;
+        final String request = command.formatted(scattered(1500, 30_000));
+        assertEndsInFewRounds(request);
+        dropCaches();
+        disk.cachedPages = 250;
+        assertSame(request);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1500})
+    void readsThatDependOnEarlierCommandsRunInParallel(final int groups) {
+        start(LARGE, 30_000);
+        assertEndsInFewRounds(each(
+                groups + 1500,
+                i -> i <= groups
+                        ? "XGROUP CREATE s g" + i + " " + 16 * i
+                        : "XREADGROUP GROUP g" + (1 + i % groups) + " c COUNT 16 STREAMS s >"));
+    }
+
+    /** The requests need thousands of nodes. */
+    private void assertEndsInFewRounds(final String... commands) {
+        disk.delay = 50;
+        cold.ask("MULTI");
+        cold.ask(commands);
+        cold.client.send("EXEC");
+        String reply = "";
+        for (int i = 0; reply.isEmpty(); i++) {
+            assertTrue(i < 250 * disk.delay, "too many reads were done one after another");
+            cold.iterate();
+            reply = cold.client.replies();
+        }
+        disk.delay = 1;
+        assertEquals(exec(warm.client, commands), (reply + " " + cold.ask()).strip());
+    }
+
+    @Test
+    void transactionThatNeedsMoreThanStaysInMemoryIsRefusedAndReleasesIt() {
+        start(TableLimits.DEFAULT.withStreams(1 << 20, 2, 128), 40_000);
+        disk.cachedPages = 250;
+        disk.delay = 1;
+        final String reply =
+                exec(cold.client, "XADD out 1 f v", "XDELEX s ACKED IDS 15000 " + scattered(15_000, 40_000));
+        assertTrue(reply.startsWith("-EXECABORT this transaction reads more old data"), reply);
+        assertEquals(0, cold.number("XLEN out"));
+        assertEquals(
+                "*1 *1500" + " :2".repeat(1500),
+                exec(cold.client, "XDELEX s ACKED IDS 1500 " + scattered(1500, 40_000)));
+    }
+
+    @Test
+    void repeatOfAnAppendFindsTheEndOfABatchThatExceedsTheCache() {
+        start(LARGE, 1);
+        final String append = "APPENDONCE " + cold.register("WRITER") + " ";
+        final String first =
+                exec(cold.client, each(100, i -> i == 1 ? append + "1 x" : "XADD big * f " + "v".repeat(5000)));
+        cold.ask(append + "2 y");
+        dropCaches();
+        disk.cachedPages = 20;
+        assertEquals(first.split(" ", -1)[1], cold.ask(append + "1 x"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 16})
+    void randomCommandsActAsWithEverythingInMemory(final int fanOut) {
+        Seeds.run(2, random -> {
+            start(
+                    LARGE.withStreams(1 << 20, fanOut, random.nextBoolean() ? 4 : 128),
+                    3000,
+                    "XGROUP CREATE s p 0",
+                    "XGROUP POLICY s p MAXDELIVER 99 DEADLETTER dead",
+                    "XREADGROUP GROUP p c STREAMS s >");
+            for (int round = 0; round < 15; round++) {
+                final int firstId = 3000 + 100 * round;
+                final String[] commands = each(1 + random.nextInt(40), i -> command(random, firstId + i));
+                if (random.nextInt(3) == 0) {
+                    assertSame(commands);
+                } else {
+                    assertEquals(
+                            exec(warm.client, commands),
+                            exec(cold.client, commands),
+                            () -> List.of(commands).toString());
+                }
+                dropCaches();
+            }
+            warm.idle(30);
+            cold.idle(30);
+            assertSameState();
+        });
+    }
+
+    private static String command(final RandomGenerator random, final int newId) {
+        final int id = 1 + random.nextInt(3000);
+        final String ids = id + " " + (1 + id / 3) + " " + (1 + id / 2);
+        return switch (random.nextInt(14)) {
+            case 0 -> "XADD s MINID " + id / 20 + " " + newId + " f v";
+            case 1 -> "XDEL s " + ids;
+            case 2 -> "XDELEX s DELREF IDS 3 " + ids;
+            case 3 -> "XACKDEL s g ACKED IDS 3 " + ids;
+            case 4 -> "XCLAIM s g d 0 " + ids + " FORCE";
+            case 5 -> "XAUTOCLAIM s g c 0 " + id + " COUNT 30 JUSTID";
+            case 6 -> "XGROUP SETID s g " + id;
+            case 7 -> "XREADGROUP GROUP g c COUNT 50 STREAMS tail s > >";
+            case 8 -> "XREADGROUP GROUP g c COUNT 20 STREAMS s " + id;
+            // Each ID only once, because the leader drops released IDs of deleted messages in its own time.
+            case 9 -> "XNACK s p FATAL IDS 2 " + (newId - 3000) + " " + (newId - 2950);
+            case 10 -> "XTRIM s MINID " + id / 10 + (random.nextBoolean() ? " ACKED" : " DELREF");
+            case 11 -> "XREADGROUP GROUP p c COUNT 40 STREAMS s >";
+            case 12 -> "XINFO STREAM s";
+            default -> "XRANGE s " + id + " + COUNT 3";
+        };
+    }
+}
