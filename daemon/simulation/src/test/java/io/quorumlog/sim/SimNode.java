@@ -7,6 +7,7 @@ import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.peer.PeerMessage;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.RecoveredLog;
@@ -859,6 +860,11 @@ final class SimNode implements ReplicaEnvironment {
         if (hasStagedBatch()) {
             // The table is ahead of the log until the batch is appended or discarded.
             simulation.reached(Outcome.TRANSACTION_SUSPENDED);
+            if (slowReads != null
+                    && replica.sessions().node().connections().values().stream().anyMatch(SimNode::holdsTableForDisk)) {
+                throw new BrokenInvariant(
+                        "OnlyReadersWait", "a transaction holds the table while it waits for the disk");
+            }
             simulation.faults().onSuspendedTransaction(this);
         } else {
             watch.onTable(replica.table());
@@ -1057,6 +1063,12 @@ final class SimNode implements ReplicaEnvironment {
 
     boolean runsFirstRelease() {
         return program == Level.FIRST;
+    }
+
+    private static boolean holdsTableForDisk(final CommandContext client) {
+        return client.isInTransaction()
+                && client.transaction().run() != null
+                && client.diskWait().isWaiting();
     }
 
     private boolean hasStagedBatch() {

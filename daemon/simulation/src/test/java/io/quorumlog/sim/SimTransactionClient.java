@@ -98,9 +98,11 @@ final class SimTransactionClient {
         final List<String> values =
                 STREAMS.stream().map(unused -> id + "." + messages++).toList();
         rule.onSent(values);
+        // Without groups, DELREF changes nothing, but it reads the index.
+        final String mode = WriterPlan.hasSlowReads(simulation.seed()) ? " DELREF" : "";
         send("MULTI", reply -> {});
         for (int i = 0; i < values.size(); i++) {
-            send("XADD " + STREAMS.get(i) + (i == 1 ? "" : condition) + BEFORE_VALUE + values.get(i), reply -> {});
+            send("XADD " + STREAMS.get(i) + (i == 1 ? mode : condition) + BEFORE_VALUE + values.get(i), reply -> {});
         }
         send("XREVRANGE right + - COUNT 1", reply -> {});
         send("EXEC", reply -> {

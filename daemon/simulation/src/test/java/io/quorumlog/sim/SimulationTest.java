@@ -58,6 +58,7 @@ class SimulationTest {
         tally.add(runAfter(WriterPlan.FORWARD_BLOCK + WriterPlan.SLOW_READS, 16));
         tally.add(runAfter(WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS, 12));
         tally.add(runAfter(DiskPlan.BLOCK + WriterPlan.SLOW_READS, 4));
+        tally.add(runAfter(WriterPlan.TRANSACTION_BLOCK + WriterPlan.SLOW_READS, 8));
         tally.add(runAfter(WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES, 8));
         tally.add(runAfter(WriterPlan.FORWARD_BLOCK + WriterPlan.SLOW_READS + WriterPlan.POLICIES, 16));
         assertEquals(List.of(), tally.missing(), "never happened");

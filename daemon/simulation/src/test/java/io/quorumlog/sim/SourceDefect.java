@@ -1169,7 +1169,35 @@ enum SourceDefect implements KnownMistake {
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/reply/MessageRange.java",
             "final long index = tree.iterate(nextRank);",
-            "final long index = tree.iterate(nextRank++); context.streams().reader().message(index, true); nextRank--;");
+            "final long index = tree.iterate(nextRank++); context.streams().reader().message(index, true); nextRank--;"),
+    TRANSACTION_THAT_WAITS_FOR_THE_DISK(
+            "62",
+            "a transaction holds the table during a disk read",
+            WriterPlan.TRANSACTION_BLOCK + WriterPlan.SLOW_READS,
+            30,
+            Set.of("OnlyReadersWait"),
+            "command/transaction/TransactionRun.java",
+            "context.diskWait().cancel();",
+            "if (batch.isOpen()) { return Outcome.AFTER_DISK_READ; }"),
+    DRY_RUN_THAT_IS_APPENDED(
+            "62",
+            "a transaction is appended without the command that needed the disk",
+            WriterPlan.TRANSACTION_BLOCK + WriterPlan.SLOW_READS,
+            30,
+            Set.of("TransactionsAreAtomic"),
+            "command/transaction/TransactionRun.java",
+            "if (!misses.isEmpty()) {",
+            "if (misses.isFull()) {"),
+
+    MOVE_THAT_SKIPS_A_DEFERRED_MESSAGE(
+            "62",
+            "the cleaner takes a subtree as moved when it needs the disk",
+            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            30,
+            Set.of("PointersResolve"),
+            "stream/cleaner/MessageMover.java",
+            "room = 0; // The move ends",
+            "list.repoint(slot, list.index(slot), list.index(slot)); //");
 
     private static final String PACKAGE = "io/quorumlog/";
 
