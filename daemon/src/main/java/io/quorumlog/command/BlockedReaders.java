@@ -61,7 +61,10 @@ public final class BlockedReaders {
     private final LongHashSet changed = new LongHashSet();
     private final Set<Reader> parked = new LinkedHashSet<>();
     private final Set<Reader> due = new LinkedHashSet<>();
+
+    /** The oldest comes first. If all took turns, their reads could push each other's out of the cache before anyone used them. */
     private final Map<Reader, DiskWait> awaitingDisk = new LinkedHashMap<>();
+
     private final NavigableSet<Reader> timers = new TreeSet<>(
             Comparator.<Reader>comparingLong(reader -> reader.deadlineNs).thenComparingLong(reader -> reader.number));
 
@@ -79,6 +82,7 @@ public final class BlockedReaders {
 
     private long readersTotal;
     private long seenDiskReads;
+    private boolean hasLoaded;
     private boolean areAllDue;
     private long seenTerm;
     private int seenLeaderId;
@@ -109,15 +113,11 @@ public final class BlockedReaders {
             timers.remove(this);
             deadlineNs = untilNs;
             timers.add(this);
-            if (isParked) {
+            awaitingDisk.remove(this);
+            enter();
+            if (!places.isEmpty()) {
                 return;
             }
-            if (parked.isEmpty()) {
-                ports.streams().listen(changes);
-                noteLeader();
-            }
-            isParked = true;
-            parked.add(this);
             for (final UnsafeBuffer name : names) {
                 final Place place = new Place(this);
                 place.next = queue(name, group);
@@ -128,9 +128,29 @@ public final class BlockedReaders {
             }
         }
 
-        /** Also wakes a parked reader when its disk reads are done. */
-        public void wakeAfter(final DiskWait disk) {
+        /** Parks it until its disk reads are done, and outside the queues, where it would hold up its group. */
+        public void parkFor(final DiskWait disk, final boolean keepsTurn) {
+            if (!keepsTurn) {
+                awaitingDisk.remove(this);
+            }
+            enter();
+            leaveQueues();
             awaitingDisk.put(this, disk);
+        }
+
+        private void enter() {
+            if (parked.isEmpty()) {
+                ports.streams().listen(changes);
+                noteLeader();
+            }
+            isParked = true;
+            parked.add(this);
+        }
+
+        private void leaveQueues() {
+            timers.remove(this);
+            places.forEach(this::leave);
+            places.clear();
         }
 
         public boolean isParked() {
@@ -143,9 +163,7 @@ public final class BlockedReaders {
             }
             isParked = false;
             parked.remove(this);
-            timers.remove(this);
-            places.forEach(this::leave);
-            places.clear();
+            leaveQueues();
             due.remove(this);
             awaitingDisk.remove(this);
             if (parked.isEmpty()) {
@@ -226,9 +244,27 @@ public final class BlockedReaders {
         for (int woken = 0; !due.isEmpty() && mayWake(woken); woken++) {
             final Reader reader = first(due);
             due.remove(reader);
-            awaitingDisk.remove(reader);
             reader.wake.run();
         }
+        if (!awaitingDisk.isEmpty()
+                && (hasLoaded || seenDiskReads != ports.log().reads().finished())) {
+            wakeLoaded();
+        }
+    }
+
+    private void wakeLoaded() {
+        seenDiskReads = ports.log().reads().finished();
+        final List<Reader> loaded = awaitingDisk.entrySet().stream()
+                .filter(each -> !each.getValue().isWaiting())
+                .map(Map.Entry::getKey)
+                .toList();
+        int woken = 0;
+        for (; woken < loaded.size() && mayWake(woken); woken++) {
+            if (awaitingDisk.containsKey(loaded.get(woken))) {
+                loaded.get(woken).wake.run();
+            }
+        }
+        hasLoaded = woken < loaded.size();
     }
 
     private boolean mayWake(final int woken) {
@@ -249,14 +285,7 @@ public final class BlockedReaders {
             changed.forEachLong(this::collectReaders);
             changed.clear();
         }
-        if (!awaitingDisk.isEmpty() && seenDiskReads != ports.log().reads().finished()) {
-            seenDiskReads = ports.log().reads().finished();
-            awaitingDisk.forEach((reader, disk) -> {
-                if (!disk.isWaiting()) {
-                    due.add(reader);
-                }
-            });
-        }
+
         while (!timers.isEmpty()
                 && timers.first().deadlineNs <= ports.consensus().nowNs()) {
             due.add(timers.pollFirst());
@@ -292,7 +321,11 @@ public final class BlockedReaders {
         if (parked.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        if (!due.isEmpty() || !changed.isEmpty() || areAllDue || hasLeaderChanged()) {
+        if (!due.isEmpty()
+                || (hasLoaded && !awaitingDisk.isEmpty())
+                || !changed.isEmpty()
+                || areAllDue
+                || hasLeaderChanged()) {
             return ports.consensus().nowNs();
         }
         return timers.isEmpty() ? Long.MAX_VALUE : timers.first().deadlineNs;

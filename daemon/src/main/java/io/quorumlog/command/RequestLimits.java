@@ -18,8 +18,8 @@ public record RequestLimits(
     /** A transaction holds 8 MiB of data, with 100 bytes of framing per command. */
     public static final RequestLimits LARGE = new RequestLimits(8 * MIB, 32 * MIB, 20_000, 10 * MIB, 12 * MIB);
 
-    /** The heap for the entries that requests keep while they wait for the disk. */
+    /** The heap for the entries that one request keeps while it waits for the disk. */
     public int requestCacheBytes() {
-        return readBytes / 2;
+        return Math.min(12 * MIB, readBytes / 4 * 3);
     }
 }

@@ -7,11 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads what a transaction needs from the disk between its attempts, while other clients use the table. */
 public final class TransactionReads {
-    /** An attempt finds only one further level of an index, so several may stop at the same place. */
-    private static final int MAX_FUTILE_ATTEMPTS = 16;
+    private static final int MAX_FUTILE_ATTEMPTS = 3;
+
+    // A transaction that holds the table may wait this long for the disk, and so much longer with each wait.
+    private static final long FIRST_WAIT_NS = 100_000_000;
+    private static final long MEAN_WAIT_NS = 25_000_000;
 
     private final RequestCache cache;
     private long furthest;
+    private long waitLeftNs = FIRST_WAIT_NS;
     private int futileAttempts;
 
     TransactionReads(final RequestCache cache) {
@@ -22,17 +26,28 @@ public final class TransactionReads {
         return cache;
     }
 
-    /**
-     * Returns false if further attempts are useless, because the transaction needs more than stays in memory.
-     *
-     * @param progress how far the attempt got before its first miss
-     * @param hasSpilled whether it has written nodes to the log, which the next attempt cannot load in advance
-     */
-    public boolean onAttempt(final CacheMisses misses, final long progress, final boolean hasSpilled) {
+    /** Records a dry run. If it has spilled nodes to the log, the next attempt cannot load those in advance. */
+    public void onDryRun(final CacheMisses misses, final boolean hasSpilled) {
+        final long progress = misses.progress();
         futileAttempts = progress <= furthest && (cache.hasOverflowed() || hasSpilled) ? futileAttempts + 1 : 0;
         furthest = Math.max(furthest, progress);
-        cache.setMissing(misses.toArray());
-        return futileAttempts < MAX_FUTILE_ATTEMPTS;
+
+        if (exceedsMemory()) {
+            cache.clear();
+        } else {
+            cache.setMissing(misses.toArray());
+        }
+    }
+
+    /** Whether the transaction needs more than stays in memory, so that it can end only by waiting while it holds the table. */
+    public boolean exceedsMemory() {
+        return futileAttempts >= MAX_FUTILE_ATTEMPTS;
+    }
+
+    /** Records such a wait. Returns false if the disk is too slow to hold up other clients for it. */
+    public boolean onWait(final long ns) {
+        waitLeftNs = Math.min(10 * FIRST_WAIT_NS, waitLeftNs + MEAN_WAIT_NS) - ns;
+        return waitLeftNs > 0;
     }
 
     /** Returns null when the next attempt can start. */

@@ -481,7 +481,9 @@ public final class ReplicaLog implements RaftLog {
         long high = Math.min(limit + 1, endIndexOfFileAt(timestampMs));
         long low = Math.min(limit + 1, Math.max(firstIndex(), firstIndexOfFileAt(timestampMs)));
         while (low < high) {
-            final long middle = (low + high) >>> 1;
+            // The roundest index, so that a search that is repeated after a disk read probes the same ones although the
+            // log grows.
+            final long middle = (high - 1) & -Long.highestOneBit((low - 1) ^ (high - 1));
             if (reader.timestampMs(middle) < timestampMs) {
                 low = middle + 1;
             } else {

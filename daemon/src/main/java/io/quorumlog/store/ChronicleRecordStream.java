@@ -215,6 +215,7 @@ public final class ChronicleRecordStream implements RecordStream, DiskSpace, Aut
         // The next file already exists if the caller checked isNextFileReady(). A new leader's first entry cannot wait
         // for that.
         space.requireNext();
+        closedFiles.keepEnd(currentFile, writeBuffer);
         final long oldEnd = appender.roll(watch);
 
         currentFile++;

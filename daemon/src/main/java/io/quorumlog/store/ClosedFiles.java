@@ -8,6 +8,7 @@ import io.quorumlog.log.format.DamagedLogException;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
 import java.nio.file.Path;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -133,6 +134,18 @@ final class ClosedFiles implements AutoCloseable {
     /** Opens a file that was just written, so that its first reader needs no thread. */
     void open(final int file) {
         files.get(file).open();
+    }
+
+    /** Caches the end of a file that is being closed, unless the page cache serves it. Followers and consumers are about to read it. */
+    void keepEnd(final int file, final WriteBuffer records) {
+        if (files.get(file).readCached(records.stored() - 1, joined.buffer, 1) > 0) {
+            return;
+        }
+        final int end = (int) records.end();
+        final int start = (int) Math.max(records.start(), end - WriteBuffer.KEPT_BYTES);
+        for (int page = BitUtil.align(start, PAGE_BYTES); page <= end; page += PAGE_BYTES) {
+            cache.put(RecordStream.position(file, page), records.buffer(), Math.min(PAGE_BYTES, end - page));
+        }
     }
 
     void collect() {

@@ -119,6 +119,19 @@ final class ReadCache implements AutoCloseable {
         return pages.readBytes[slot] < end ? PageSlots.NONE : slot * PAGE_BYTES + start;
     }
 
+    /** Adds a page of a closed file, from a buffer with the file's offsets. The file ends after a shorter one. */
+    void put(final long page, final UnsafeBuffer file, final int length) {
+        final int old = pages.find(page);
+        if (old != PageSlots.NONE) {
+            pages.forget(old);
+        }
+        final int slot = pages.take(page);
+        pages.memory().putBytes(slot * PAGE_BYTES, file, (int) RecordStream.offset(page), length);
+        pages.settledBytes[slot] = PAGE_BYTES;
+        pages.readBytes[slot] = length;
+        pages.use(slot);
+    }
+
     private void discard(final int slot) {
         if (slot == PageSlots.NONE) {
             return;

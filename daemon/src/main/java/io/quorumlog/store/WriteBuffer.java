@@ -62,6 +62,11 @@ final class WriteBuffer implements AutoCloseable {
         return lastDocument;
     }
 
+    /** The offset from which it has the records. */
+    long start() {
+        return start;
+    }
+
     /** Whether the record at this offset of the current file is in the buffer. */
     boolean has(final long offset) {
         return offset >= start;

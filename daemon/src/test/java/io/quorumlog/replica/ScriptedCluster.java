@@ -13,6 +13,7 @@ import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
+import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;
@@ -278,6 +279,10 @@ final class ScriptedCluster {
 
         final FakeDisk disk = new FakeDisk();
         final MemoryRecordStream stream = new MemoryRecordStream(fileBytes);
+
+        /** What the log reads and writes through. Applies from the next start. */
+        RecordStream files = stream;
+
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
         private final Membership configured;
@@ -298,7 +303,7 @@ final class ScriptedCluster {
             final NodeIdentity identity = new NodeIdentity(id, configured);
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
             stream.reopen(recovered);
-            log = new ReplicaLog(disk.mount(stream), recovered, identity);
+            log = new ReplicaLog(disk.mount(files), recovered, identity);
             config = new ReplicaConfig(
                     id,
                     configured,

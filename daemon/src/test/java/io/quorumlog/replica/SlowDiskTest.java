@@ -12,8 +12,11 @@ import io.quorumlog.seeds.Seeds;
 import io.quorumlog.table.TableLimits;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that need the disk hold up nobody, always end, and act as on a member that has everything in memory. */
@@ -25,8 +28,8 @@ class SlowDiskTest {
     private SlowDisk disk;
 
     private void start(final TableLimits limits, final int messages, final String... more) {
-        cold = new SingleMember(4 << 20, limits);
-        warm = new SingleMember(4 << 20, limits);
+        cold = new SingleMember(1 << 20, limits);
+        warm = new SingleMember(1 << 20, limits);
         for (final SingleMember member : List.of(cold, warm)) {
             member.ask(adds("s", 1, messages));
             member.ask("XGROUP CREATE s g 0", "XGROUP CREATE tail g 0 MKSTREAM");
@@ -156,18 +159,92 @@ class SlowDiskTest {
         assertEquals(exec(warm.client, commands), (reply + " " + cold.ask()).strip());
     }
 
-    @Test
-    void transactionThatNeedsMoreThanStaysInMemoryIsRefusedAndReleasesIt() {
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"1, *2 $3 1-0 *15000 :2, 1", "50, -EXECABORT the disk is too slow, 0"})
+    void transactionThatNeedsMoreThanStaysInMemoryRunsOnlyOnAFastDisk(
+            final int delay, final String expected, final int added) {
         start(TableLimits.DEFAULT.withStreams(1 << 20, 2, 128), 40_000);
         disk.cachedPages = 250;
-        disk.delay = 1;
+        disk.delay = delay;
         final String reply =
                 exec(cold.client, "XADD out 1 f v", "XDELEX s ACKED IDS 15000 " + scattered(15_000, 40_000));
-        assertTrue(reply.startsWith("-EXECABORT this transaction reads more old data"), reply);
-        assertEquals(0, cold.number("XLEN out"));
-        assertEquals(
-                "*1 *1500" + " :2".repeat(1500),
-                exec(cold.client, "XDELEX s ACKED IDS 1500 " + scattered(1500, 40_000)));
+        assertTrue(reply.startsWith(expected), reply);
+        assertEquals(added, cold.number("XLEN out"));
+        assertEndsInFewRounds("XDELEX s ACKED IDS 500 " + scattered(500, 40_000));
+    }
+
+    @Tag("slow")
+    @Test
+    void requestsThatTogetherExceedTheirMemoryAllEnd() {
+        start(
+                TableLimits.DEFAULT.withStreams(1 << 20, 2, 128),
+                40_000,
+                "XCLAIM s g c 0 " + scattered(1000, 40_000) + " FORCE JUSTID");
+        disk.cachedPages = 250;
+        disk.delay = 1;
+        final List<ReplicaClient> clients =
+                Stream.generate(cold::connect).limit(5).toList();
+        clients.forEach(client -> client.send("XREADGROUP GROUP g d CLAIM 0 COUNT 1000 STREAMS s >"));
+        cold.idle(100);
+        clients.forEach(client -> assertTrue(ids(client.replies()).size() > 100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"STREAMS s 0", "BLOCK 0 STREAMS old s > >"})
+    void consumerThatWaitsForTheDiskDoesNotHoldUpItsGroup(final String options) {
+        start(LARGE, 900, adds("old", 1, 900));
+        cold.ask("XGROUP CREATE old g 0", "XREADGROUP GROUP g a STREAMS s >");
+        dropCaches();
+        disk.delay = Integer.MAX_VALUE;
+        final ReplicaClient slow = cold.connect();
+        final ReplicaClient atEnd = cold.connect();
+        slow.send("XREADGROUP GROUP g a " + options);
+        atEnd.send("XREADGROUP GROUP g b BLOCK 0 STREAMS s >");
+        cold.idle(1);
+        cold.ask("XADD s 901 f v");
+        assertEquals(List.of(901), ids(atEnd.ask()));
+        assertEquals("", slow.replies());
+        disk.delay = 3;
+        assertEquals(range(1, 900), ids(slow.ask()));
+    }
+
+    @Test
+    void followerGetsABatchThatExceedsTheCache() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, 4 << 20, id -> LARGE);
+        for (final ScriptedCluster.Member member : cluster.members) {
+            cluster.cutOff(member);
+            member.files = new SlowDisk(member.stream);
+            member.restart();
+        }
+        cluster.heal();
+        final ScriptedCluster.Member leader = cluster.awaitAllFollow();
+        final ScriptedCluster.Member lagging = cluster.except(leader).get(0);
+        cluster.cutOff(lagging);
+        exec(leader.client, each(300, i -> "XADD s " + i + " f " + "v".repeat(3000)));
+        disk = (SlowDisk) leader.files;
+        disk.cachedPages = 45;
+        disk.dropCache();
+        cluster.heal();
+        cluster.awaitAllFollow();
+        assertEquals(range(1, 300), ids(lagging.ask("XRANGE s - +")));
+    }
+
+    @Test
+    void searchByTimeEndsWhileTheLogGrows() {
+        start(LARGE, 1);
+        final String append = "APPEND " + "x".repeat(5000);
+        final long fromMs = cold.wallMs() + 1;
+        final long first = cold.number(append);
+        cold.ask(each(400, i -> append));
+        disk.dropCache();
+        disk.delay = 5;
+        final ReplicaClient reader = cold.connect();
+        reader.send("READ @" + fromMs + " COUNT 1");
+        for (int i = 0; i < 200; i++) {
+            cold.ask(append);
+        }
+        assertTrue(reader.replies().startsWith("*1 *4 :" + first + " "));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.format.RecordStream;
@@ -122,6 +123,31 @@ class ReadAheadTest {
                     () -> waits + " waits");
             final long ahead = PageCache.bytesOf(path) - before - walked;
             assertTrue(ahead <= most, () -> ahead + " bytes");
+        }
+    }
+
+    @Test
+    void endOfAClosedFileNeedsNoReadEvenWithoutThePageCache() throws IOException {
+        try (StoreFixture fixture = new StoreFixture(directory).open(WriteMode.DIRECT)) {
+            for (int index = 1; index <= 1000; index++) {
+                offsets.add(fixture.append(index, PAYLOAD_BYTES));
+            }
+            fixture.stream.write();
+            path = directory.resolve(FileCycle.fileName(FileCycle.FIRST));
+            try (FileForce force = new FileForce(directory)) {
+                force.forceFile(FileCycle.FIRST);
+            }
+            evict();
+            fixture.stream.roll();
+
+            final List<Long> found = new ArrayList<>();
+            for (long at = offsets.get(10); at != RecordStream.NONE; at = fixture.stream.next(at, view.capacity())) {
+                fixture.stream.wrap(at, view);
+                assertTrue(new LogRecord().wrap(view, 0, view.capacity()).isIntact(new Crc32c()));
+                found.add(at);
+            }
+            assertEquals(offsets.subList(10, 1000), found);
+            assertEquals(0, fixture.stream.bytesRead());
         }
     }
 

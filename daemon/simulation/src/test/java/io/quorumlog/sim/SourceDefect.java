@@ -1186,8 +1186,8 @@ enum SourceDefect implements KnownMistake {
             30,
             Set.of("TransactionsAreAtomic"),
             "command/transaction/TransactionRun.java",
-            "if (!misses.isEmpty()) {",
-            "if (misses.isFull()) {"),
+            "outcome : writeNodes();",
+            "outcome : isDryRun() ? append() : writeNodes();"),
 
     MOVE_THAT_SKIPS_A_DEFERRED_MESSAGE(
             "62",

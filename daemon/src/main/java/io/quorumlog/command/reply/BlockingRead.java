@@ -149,8 +149,8 @@ public final class BlockingRead extends FreshReply {
         if (!isGroup && mayPark && (isEmpty || isRetry) && isTimeUp()) {
             context.replies().nullArray();
             cancel();
-        } else if (isRetry && context.diskWait().isWaiting()) {
-            parkForDisk();
+        } else if (isRetry && context.diskWait().isWaiting() && consensus.isLeader()) {
+            reader().parkFor(context.diskWait(), result.changes() == 0);
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (waits) {
@@ -168,10 +168,12 @@ public final class BlockingRead extends FreshReply {
     private void poll(final Result result) {
         context.streams().reader().serve(cache, null);
         Prefetch.poll(attempts, result, context);
+
         context.streams().reader().serve(null, null);
         if (result.outcome() == Outcome.TAKEN || result.changes() > 0) {
             releaseCache();
-        } else if (cache == null && result.outcome() == Outcome.AFTER_DISK_READ) {
+        }
+        if (cache == null && result.outcome() == Outcome.AFTER_DISK_READ) {
             cache = context.node().newRequestCache();
         }
     }
@@ -244,20 +246,17 @@ public final class BlockingRead extends FreshReply {
             isLeaving = true;
             return;
         }
+        reader().park(Math.min(deadlineNs, electionDeadlineNs));
+    }
+
+    private BlockedReaders.Reader reader() {
         if (reader == null) {
             reader = context.node().blockedReaders().newReader(attempts.names(), attempts.group(), () -> {
                 attempt();
                 context.wake();
             });
         }
-        reader.park(Math.min(deadlineNs, electionDeadlineNs));
-    }
-
-    private void parkForDisk() {
-        park(NEVER);
-        if (reader != null && reader.isParked()) {
-            reader.wakeAfter(context.diskWait());
-        }
+        return reader;
     }
 
     private void unpark() {

@@ -32,6 +32,7 @@ import io.quorumlog.table.StagedBatch;
 import io.quorumlog.table.WorkBudget;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * their results are collected. The batch is appended only if all of them have ended within the limits.
  * A long transaction pauses between iterations, and holds the table meanwhile.
  *
- * <p>It never waits for the disk. After a cache miss it continues as a dry run, which lists what {@link TransactionReads} must load
- * for the next attempt, and is then discarded.
+ * <p>After a cache miss it continues as a dry run, which lists what {@link TransactionReads} must load
+ * for the next attempt, and is then discarded. Only one that {@linkplain TransactionReads#exceedsMemory exceeds the memory} waits.
  */
 final class TransactionRun implements Transaction.Run {
     /** The commands whose work follows from their request, so that they need no time limit. */
@@ -61,6 +62,7 @@ final class TransactionRun implements Transaction.Run {
 
     private static final String DISCARDED = "Transaction discarded because of: ";
     private static final int MAX_SECONDS = 10;
+    private static final long NOT_WAITING = Long.MIN_VALUE;
     /** A user who may only read must not hold up the writers for long. */
     private static final int MAX_READER_SECONDS = 1;
     /** All other clients wait for it, so it may read more than they could. */
@@ -94,8 +96,7 @@ final class TransactionRun implements Transaction.Run {
     private Result.@Nullable Blocking blocking;
     private int messages;
 
-    /** The command and the argument at which the first cache miss has happened. */
-    private long progress;
+    private long waitStartNs = NOT_WAITING;
 
     TransactionRun(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
         this.context = context;
@@ -190,9 +191,16 @@ final class TransactionRun implements Transaction.Run {
 
     @Override
     public Outcome resume() {
+        final TransactionReads reads = transaction.reads();
+        if (reads != null
+                && waitStartNs != NOT_WAITING
+                && !reads.onWait(context.consensus().nowNs() - waitStartNs)) {
+            return abort(
+                    "the disk is too slow for a transaction that reads this much old data; nothing was executed, so split it");
+        }
+        waitStartNs = NOT_WAITING;
         work.addReads(-EXTRA_READS);
-        final TransactionReads loaded = transaction.reads();
-        context.streams().reader().serve(loaded == null ? null : loaded.cache(), misses);
+        context.streams().reader().serve(reads == null ? null : reads.cache(), exceedsMemory() ? null : misses);
         final Outcome outcome = runSlice();
         context.streams().reader().serve(null, null);
         work.addReads(EXTRA_READS);
@@ -200,6 +208,11 @@ final class TransactionRun implements Transaction.Run {
             transaction.suspend(this, context.consensus().nowNs());
         }
         return outcome;
+    }
+
+    private boolean exceedsMemory() {
+        final TransactionReads reads = transaction.reads();
+        return reads != null && reads.exceedsMemory();
     }
 
     private Outcome runSlice() {
@@ -227,16 +240,17 @@ final class TransactionRun implements Transaction.Run {
                 : Outcome.POLL;
     }
 
+    private boolean isDryRun() {
+        return !misses.isEmpty();
+    }
+
     private Outcome endDryRun() {
-        final boolean hasSpilled = batch.spills();
-        batch.discard();
-        return transaction.startReads().onAttempt(misses, progress, hasSpilled)
-                ? Outcome.YIELD
-                : fail("this transaction reads more old data than fits in memory; nothing was executed, so split it");
+        transaction.startReads().onDryRun(misses, batch.spills());
+        return retry(Outcome.YIELD);
     }
 
     private Outcome writeNodes() {
-        if (!misses.isEmpty()) {
+        if (isDryRun()) {
             return endDryRun();
         }
         isWritingNodes = !context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
@@ -252,7 +266,7 @@ final class TransactionRun implements Transaction.Run {
         if (misses.isFull()) {
             return endDryRun();
         }
-        if (misses.isEmpty()
+        if (!isDryRun()
                 && isOversized()
                 && batch.hasNoSpillsLeft()
                 && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
@@ -315,9 +329,7 @@ final class TransactionRun implements Transaction.Run {
             return null;
         }
         work.addSteps(STEPS_PER_COMMAND);
-        progress = misses.isEmpty()
-                ? (long) position << Integer.SIZE | context.request().position()
-                : progress;
+
         current = current == null ? parse(queued) : current;
         final Result result = blocking == null
                 ? attempt(current, context.node().newResult())
@@ -326,12 +338,18 @@ final class TransactionRun implements Transaction.Run {
         if (result.value() instanceof CommandError error && error.isLimit()) {
             return abort(DISCARDED + error.text());
         }
+        if (result.outcome() != Outcome.AFTER_DISK_READ && exceedsMemory()) {
+            transaction.startReads().cache().clear(); // The next step needs the room.
+        }
         if (result.outcome() == Outcome.TAKEN) {
             collect(result);
             nextCommand();
-        } else if (result.outcome() == Outcome.AFTER_DISK_READ && !misses.isEmpty()) {
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ && isDryRun()) {
             context.diskWait().cancel();
             nextCommand();
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ && exceedsMemory()) {
+            waitStartNs = context.consensus().nowNs();
+            return Objects.requireNonNullElse(checkLimits(), Outcome.AFTER_DISK_READ);
         } else if (result.outcome() != Outcome.YIELD) {
             return retry(result.outcome());
         }
@@ -366,6 +384,9 @@ final class TransactionRun implements Transaction.Run {
     }
 
     private void collect(final Result result) {
+        if (isDryRun()) {
+            return;
+        }
         if (result.value() instanceof ReplyPlan plan) {
             replies.addAll(plan);
         } else {
@@ -414,13 +435,11 @@ final class TransactionRun implements Transaction.Run {
         return subject + " limited to " + bytes / 1024 + " KiB; nothing was executed";
     }
 
-    /** A dry run's failure may result from its guesses. */
-    private Outcome abort(final String reason) {
-        return misses.isEmpty() ? fail(reason) : endDryRun();
-    }
-
     /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
-    private Outcome fail(final String reason) {
+    private Outcome abort(final String reason) {
+        if (isDryRun()) {
+            return endDryRun(); // The failure may result from its guesses.
+        }
         batch.discard();
         transaction.abort(reason);
         return context.fail("EXECABORT " + reason);

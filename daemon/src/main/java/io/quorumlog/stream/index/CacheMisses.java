@@ -9,6 +9,17 @@ public final class CacheMisses {
 
     private final Set<Long> indexes = new LinkedHashSet<>();
 
+    private long progress;
+
+    void onLookup() {
+        progress += indexes.isEmpty() ? 1 : 0;
+    }
+
+    /** The number of lookups before the first miss. */
+    public long progress() {
+        return progress;
+    }
+
     void add(final long index) {
         indexes.add(index);
     }

@@ -1,10 +1,16 @@
 package io.quorumlog.stream.index;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.table.WorkBudget;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class RequestCache {
     private static final int ENTRY_OVERHEAD_BYTES = 48;
 
-    /** Bounds the heap of all requests' caches. */
+    /** Bounds the heap of all caches. The oldest may take {@code maxBytes}, so that it ends, and the others a third as much. */
     public static final class Memory {
         private final int maxBytes;
+        private final UnsafeBuffer scratch =
+                new UnsafeBuffer(new byte[LogRecord.HEADER_LENGTH + TableEntry.MAX_ROW_BYTES]);
+        private final Set<RequestCache> holders = new LinkedHashSet<>();
         private long bytes;
 
         public Memory(final int maxBytes) {
@@ -27,7 +36,7 @@ public final class RequestCache {
     }
 
     private final Memory memory;
-    private final Long2ObjectHashMap<byte[]> entries = new Long2ObjectHashMap<>();
+    private Long2ObjectHashMap<byte[]> entries = new Long2ObjectHashMap<>();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private final LogRecord view = new LogRecord();
 
@@ -40,6 +49,15 @@ public final class RequestCache {
 
     public RequestCache(final Memory memory) {
         this.memory = memory;
+        memory.holders.add(this);
+    }
+
+    private RequestCache oldest() {
+        return memory.holders.iterator().next();
+    }
+
+    private long freeBytes() {
+        return oldest() == this ? memory.maxBytes - bytes : memory.maxBytes / 3 - (memory.bytes - oldest().bytes);
     }
 
     @Nullable
@@ -52,11 +70,28 @@ public final class RequestCache {
         return view.wrap(buffer, 0, entry.length).term() == term ? view : null;
     }
 
-    /** The last eighth of the memory is for the lists of missing entries. */
+    /** Keeps a node that the request has found in the shared cache, where the next attempt may not. */
+    void putNode(final long index, final long term, final Pointers node) {
+        if (!entries.containsKey(index)) {
+            final UnsafeBuffer entry = memory.scratch;
+            final int length = node.encode(entry, LogRecord.HEADER_LENGTH + Long.BYTES);
+            entry.putInt(LogRecord.LENGTH_OFFSET, length, LITTLE_ENDIAN);
+            entry.putByte(LogRecord.KIND_OFFSET, RecordKind.NODE);
+            entry.putLong(LogRecord.INDEX_OFFSET, index, LITTLE_ENDIAN);
+            entry.putLong(LogRecord.TERM_OFFSET, term, LITTLE_ENDIAN);
+            put(view.wrap(entry, 0, length));
+        }
+    }
+
+    /** Leaves room for the lists of missing entries. */
+    boolean hasRoom(final int size) {
+        return size <= freeBytes() - memory.maxBytes / 32;
+    }
+
     void put(final LogRecord entry) {
         final int size = ENTRY_OVERHEAD_BYTES + entry.length();
-        if (memory.bytes + size > memory.maxBytes - memory.maxBytes / 8) {
-            hasOverflowed = true;
+        if (!hasRoom(size)) {
+            hasOverflowed |= oldest() == this;
             return;
         }
         final byte[] copy = new byte[entry.length()];
@@ -69,6 +104,7 @@ public final class RequestCache {
         return entries.size();
     }
 
+    /** Whether it needs more memory than any request gets. */
     public boolean hasOverflowed() {
         return hasOverflowed;
     }
@@ -76,7 +112,7 @@ public final class RequestCache {
     /** Sets the entries to load, of which it takes as many as the memory allows. */
     public void setMissing(final long[] indexes) {
         take((long) -Long.BYTES * missing.length);
-        final long most = Math.max(DiskReads.LOOK_AHEAD, (memory.maxBytes - memory.bytes) / Long.BYTES);
+        final long most = Math.max(DiskReads.LOOK_AHEAD, freeBytes() / Long.BYTES);
         missing = Arrays.copyOf(indexes, (int) Math.min(most, indexes.length));
         loaded = 0;
         take((long) Long.BYTES * missing.length);
@@ -105,9 +141,16 @@ public final class RequestCache {
         }
     }
 
+    public void clear() {
+        entries = new Long2ObjectHashMap<>();
+        setMissing(new long[0]);
+        take(-bytes);
+    }
+
     /** It must not be used afterwards. */
     public void release() {
         take(-bytes);
+        memory.holders.remove(this);
     }
 
     private void take(final long more) {

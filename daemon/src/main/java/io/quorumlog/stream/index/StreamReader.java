@@ -2,6 +2,7 @@ package io.quorumlog.stream.index;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DiskReads;
@@ -141,6 +142,9 @@ public final class StreamReader {
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     public Pointers node(final long index) {
         budget.addSteps(STEPS_PER_NODE);
+        if (misses != null) {
+            misses.onLookup();
+        }
         if (DirtyNodes.isDirty(index)) {
             return dirty.get(index, stagedNode);
         }
@@ -152,6 +156,9 @@ public final class StreamReader {
         final long term = log.termAt(index);
         final Pointers cached = cache.get(index, term);
         if (cached != null) {
+            if (requestCache != null) {
+                requestCache.putNode(index, term, cached);
+            }
             return cached;
         }
         final LogRecord entry = read(nodes, index, RecordKind.NODE, true, true);
@@ -180,11 +187,7 @@ public final class StreamReader {
         if (kept != null) {
             return kept;
         }
-        // A dry run only lists further entries while the disk is busy.
-        if (misses != null
-                && isDryRun()
-                && reads().isDeferring()
-                && (misses.contains(index) || !reads().mayLookAhead())) {
+        if (reads().isDeferring() && skipsRead(index)) {
             throw onMiss(index);
         }
         try {
@@ -196,6 +199,17 @@ public final class StreamReader {
         } catch (ReadPending e) {
             throw onMiss(index);
         }
+    }
+
+    /** Whether a step that must be repeated anyway should start no further read. */
+    private boolean skipsRead(final long index) {
+        if (misses != null && isDryRun()) {
+            return misses.contains(index) || !reads().mayLookAhead();
+        }
+        // Entries that it cannot keep would only push those of other requests out of the shared cache.
+        return requestCache != null
+                && reads().started() > reads().startedBeforeStep()
+                && !requestCache.hasRoom(TableEntry.MAX_ROW_BYTES);
     }
 
     private ReadPending onMiss(final long index) {

@@ -51,6 +51,9 @@ final class SlowReadsIT {
                     .toString()
                     .endsWith("[f, 140]]]]]"));
             assertEquals(1L, client.call("XDEL", "t", 60));
+            client.call("MULTI");
+            client.call("XDEL", "t", 40, 170);
+            assertEquals(List.of(2L), client.call("EXEC"));
             assertEquals(19L, client.call("XTRIM", "t", "MINID", 20));
             assertEquals(
                     IntStream.rangeClosed(1, MESSAGES)
@@ -69,16 +72,18 @@ final class SlowReadsIT {
 
     @Test
     void searchOverLargeEntriesEndsWhereThePageCacheIsHidden() throws IOException {
+        final Path readers = cluster.directory().resolve("readers");
         final Map<String, String> environment =
                 new HashMap<>(PreloadedLibrary.build("slow-reads", cluster.directory()));
-        environment.putAll(
-                Map.of("SLOW_READS", cluster.directory().resolve("absent").toString(), "HIDDEN_CACHE", "yes"));
+        environment.putAll(Map.of("SLOW_READS", readers.toString(), "HIDDEN_CACHE", "yes"));
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.start(id, environment));
         try (RespClient client = cluster.client(cluster.awaitAllCount())) {
+            Files.createFile(readers);
             for (int i = 0; i < 100; i++) {
-                client.call("APPEND", LARGE);
+                client.call("APPEND", LARGE.repeat(3));
             }
             assertEquals(client.call("READ", 0, "COUNT", 1), client.call("READ", "@1", "COUNT", 1));
+            assertEquals(Set.of("reader"), Set.copyOf(Files.readAllLines(readers)));
         }
     }
 }
