@@ -7,16 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads what a transaction needs from the disk between its attempts, while other clients use the table. */
 public final class TransactionReads {
-    private static final int MAX_FUTILE_ATTEMPTS = 3;
+    /** Attempts that may miss after its cache is full. They rely on the page cache, which can drop any page. */
+    private static final int MAX_UNCACHED_ATTEMPTS = 2;
 
     // A transaction that holds the table may wait this long for the disk, and so much longer with each wait.
     private static final long FIRST_WAIT_NS = 100_000_000;
     private static final long MEAN_WAIT_NS = 25_000_000;
 
     private final RequestCache cache;
-    private long furthest;
+
     private long waitLeftNs = FIRST_WAIT_NS;
-    private int futileAttempts;
+    private int uncachedAttempts;
 
     TransactionReads(final RequestCache cache) {
         this.cache = cache;
@@ -28,9 +29,7 @@ public final class TransactionReads {
 
     /** Records a dry run. If it has spilled nodes to the log, the next attempt cannot load those in advance. */
     public void onDryRun(final CacheMisses misses, final boolean hasSpilled) {
-        final long progress = misses.progress();
-        futileAttempts = progress <= furthest && (cache.hasOverflowed() || hasSpilled) ? futileAttempts + 1 : 0;
-        furthest = Math.max(furthest, progress);
+        uncachedAttempts += cache.hasOverflowed() || hasSpilled ? 1 : 0;
 
         if (exceedsMemory()) {
             cache.clear();
@@ -41,7 +40,7 @@ public final class TransactionReads {
 
     /** Whether the transaction needs more than stays in memory, so that it can end only by waiting while it holds the table. */
     public boolean exceedsMemory() {
-        return futileAttempts >= MAX_FUTILE_ATTEMPTS;
+        return uncachedAttempts >= MAX_UNCACHED_ATTEMPTS;
     }
 
     /** Records such a wait. Returns false if the disk is too slow to hold up other clients for it. */

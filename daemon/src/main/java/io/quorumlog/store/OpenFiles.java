@@ -98,6 +98,7 @@ final class OpenFiles {
     private final Path directory;
     private final Int2ObjectHashMap<File> files = new Int2ObjectHashMap<>();
     private int openCount;
+    private int newest;
     private long uses;
 
     OpenFiles(final Path directory) {
@@ -116,14 +117,16 @@ final class OpenFiles {
             file = new File(number);
             files.put(number, file);
             openCount++;
+            newest = Math.max(newest, number);
         }
         file.lastUse = ++uses;
         return file;
     }
 
+    /** The newest two stay open, so that followers and consumers at the end of the log need no thread. */
     private boolean closeOldest() {
         final Optional<File> oldest = files.values().stream()
-                .filter(file -> file.users == 1)
+                .filter(file -> file.users == 1 && file.number < newest - 1)
                 .min(Comparator.comparingLong(file -> file.lastUse));
         oldest.ifPresent(this::close);
         return oldest.isPresent();

@@ -3,11 +3,12 @@ package io.quorumlog.store;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.store.os.LibC;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +23,7 @@ final class ReaderThreads {
     /** The fields are the reader thread's from {@link #start} until it is done. */
     abstract static class Read {
         private long number;
+        private long order;
         private OpenFiles.@Nullable File file;
         private @Nullable RuntimeException failure;
 
@@ -33,7 +35,8 @@ final class ReaderThreads {
     }
 
     private final DiskReads reads;
-    private final BlockingQueue<Read> queue = new ArrayBlockingQueue<>(MAX_READS);
+    private final BlockingQueue<Read> queue =
+            new PriorityBlockingQueue<>(MAX_READS, Comparator.comparingLong(read -> read.order));
     private final Queue<Read> done = new ManyToOneConcurrentArrayQueue<>(MAX_READS);
     private final List<Thread> threads = new ArrayList<>();
     private volatile Runnable wakeUp = () -> {};
@@ -68,6 +71,8 @@ final class ReaderThreads {
         read.file = file;
         read.failure = null;
         read.number = reads.onStarted();
+        // A step's first read passes those that others have started ahead of their need.
+        read.order = read.number - (read.number == reads.startedBeforeStep() + 1 ? MAX_READS : 0);
         running++;
         queue.add(read);
         if (threads.size() < Math.min(MAX_THREADS, running)) {

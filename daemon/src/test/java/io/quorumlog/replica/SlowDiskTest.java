@@ -209,6 +209,27 @@ class SlowDiskTest {
         assertEquals(range(1, 900), ids(slow.ask()));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blockedConsumerThatLeavesDuringADiskReadGetsNoMessages(final boolean isUnblocked) {
+        start(LARGE, 900, "XGROUP SETID s g $");
+        disk.delay = Integer.MAX_VALUE;
+        final ReplicaClient leaving = cold.connect();
+        final String id = leaving.ask("CLIENT ID").substring(1);
+        leaving.send("XREADGROUP GROUP g a BLOCK 0 NOACK STREAMS s >");
+        cold.idle(1);
+        cold.ask("XGROUP SETID s g 0", "XADD s 901 f v");
+        cold.idle(1);
+        if (isUnblocked) {
+            cold.ask("CLIENT UNBLOCK " + id);
+        } else {
+            leaving.session.context().endBlocking();
+        }
+        disk.delay = 3;
+        cold.idle(5);
+        assertEquals(range(1, 901), ids(cold.ask("XREADGROUP GROUP g b STREAMS s >")));
+    }
+
     @Test
     void followerGetsABatchThatExceedsTheCache() {
         final ScriptedCluster cluster = new ScriptedCluster(3, 4 << 20, id -> LARGE);

@@ -84,6 +84,7 @@ public final class BlockingRead extends FreshReply {
     private @Nullable RequestCache cache;
     private boolean mayPark;
     private boolean isEmpty;
+    private boolean hasBlocked;
 
     /** This node does not lead, and the connection's earlier replies are not written yet. */
     private boolean isLeaving;
@@ -154,6 +155,7 @@ public final class BlockingRead extends FreshReply {
         } else if (isRetry) {
             park(consensus.nowNs() + (result.outcome() == Outcome.YIELD ? 1 : Outcome.POLL_NS));
         } else if (waits) {
+            hasBlocked = true;
             hasChangedParts = false;
             park(Math.min(
                     untilNs,
@@ -195,7 +197,7 @@ public final class BlockingRead extends FreshReply {
 
     @Override
     public boolean unblock(final @Nullable String error) {
-        if (!isParked() || !isEmpty || (isGroup && !leadsSameTerm())) {
+        if (!awaitsMessage() || (isGroup && !leadsSameTerm())) {
             return false;
         }
         untilNs = consensus.nowNs();
@@ -203,6 +205,11 @@ public final class BlockingRead extends FreshReply {
         answer(error == null ? result.reply(EMPTY) : result.error(error));
         context.wake();
         return true;
+    }
+
+    /** Also after it was woken, as long as it has taken nothing because it waits for the disk or the table. */
+    private boolean awaitsMessage() {
+        return isParked() && (isEmpty || (isGroup && hasBlocked && attempts.partial() == null));
     }
 
     private boolean isTimeUp() {
@@ -284,7 +291,7 @@ public final class BlockingRead extends FreshReply {
     public void onBlockingEnded() {
         if (isParked() && !isGroup) {
             attempt();
-        } else if (isParked() && isEmpty && leadsSameTerm()) {
+        } else if (awaitsMessage() && leadsSameTerm()) {
             answer(context.node().newResult().reply(EMPTY));
         }
     }
@@ -292,6 +299,7 @@ public final class BlockingRead extends FreshReply {
     @Override
     public void end(final State last) {
         super.end(last);
+        context.diskWait().cancel();
         releaseCache();
         unpark();
     }

@@ -83,7 +83,7 @@ final class TransactionRun implements Transaction.Run {
     private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
     private final ReplyPlan replies;
     private final WorkBudget work;
-    private final CacheMisses misses = new CacheMisses();
+    private final CacheMisses misses;
     private final @Nullable String obstacle;
     private final long startNs;
     private int maxSeconds = Integer.MAX_VALUE;
@@ -110,6 +110,7 @@ final class TransactionRun implements Transaction.Run {
         startNs = context.consensus().nowNs();
         requests = transaction.requests();
         parser.holdLarge(true);
+        misses = new CacheMisses(context.node().limits().requestCacheBytes());
         replies = new ReplyPlan(context);
     }
 

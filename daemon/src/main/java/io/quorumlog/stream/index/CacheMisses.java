@@ -1,31 +1,29 @@
 package io.quorumlog.stream.index;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
 
 /** The entries that one attempt of a transaction has needed from the disk. After the first, the attempt is a dry run. */
 public final class CacheMisses {
-    private static final int ENOUGH = 16 * 1024;
+    /** Including the spare room of both collections. */
+    private static final int BYTES_PER_MISS = 48;
 
-    private final Set<Long> indexes = new LinkedHashSet<>();
+    private final LongArrayList indexes = new LongArrayList();
+    private final LongHashSet known = new LongHashSet();
+    private final int maxBytes;
 
-    private long progress;
-
-    void onLookup() {
-        progress += indexes.isEmpty() ? 1 : 0;
-    }
-
-    /** The number of lookups before the first miss. */
-    public long progress() {
-        return progress;
+    public CacheMisses(final int maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     void add(final long index) {
-        indexes.add(index);
+        if (known.add(index)) {
+            indexes.addLong(index);
+        }
     }
 
     boolean contains(final long index) {
-        return indexes.contains(index);
+        return known.contains(index);
     }
 
     public boolean isEmpty() {
@@ -34,11 +32,11 @@ public final class CacheMisses {
 
     /** Whether the dry run should end. */
     public boolean isFull() {
-        return indexes.size() >= ENOUGH;
+        return indexes.size() >= maxBytes / BYTES_PER_MISS;
     }
 
     /** Their log indexes, in the order in which they were needed. */
     public long[] toArray() {
-        return indexes.stream().mapToLong(Long::longValue).toArray();
+        return indexes.toLongArray();
     }
 }

@@ -114,6 +114,8 @@ public final class RequestCache {
         take((long) -Long.BYTES * missing.length);
         final long most = Math.max(DiskReads.LOOK_AHEAD, freeBytes() / Long.BYTES);
         missing = Arrays.copyOf(indexes, (int) Math.min(most, indexes.length));
+        // Neighbors share pages. The first ones keep their place, because the next attempt needs them first.
+        Arrays.sort(missing, Math.min(DiskReads.LOOK_AHEAD, missing.length), missing.length);
         loaded = 0;
         take((long) Long.BYTES * missing.length);
     }

@@ -142,9 +142,7 @@ public final class StreamReader {
     /** The node at a log index, valid until the next call. Callers must not modify it. */
     public Pointers node(final long index) {
         budget.addSteps(STEPS_PER_NODE);
-        if (misses != null) {
-            misses.onLookup();
-        }
+
         if (DirtyNodes.isDirty(index)) {
             return dirty.get(index, stagedNode);
         }

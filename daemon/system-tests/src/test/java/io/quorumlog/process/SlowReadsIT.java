@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,12 +79,14 @@ final class SlowReadsIT {
         environment.putAll(Map.of("SLOW_READS", readers.toString(), "HIDDEN_CACHE", "yes"));
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.start(id, environment));
         try (RespClient client = cluster.client(cluster.awaitAllCount())) {
-            Files.createFile(readers);
             for (int i = 0; i < 100; i++) {
                 client.call("APPEND", LARGE.repeat(3));
             }
+            Files.createFile(readers);
             assertEquals(client.call("READ", 0, "COUNT", 1), client.call("READ", "@1", "COUNT", 1));
-            assertEquals(Set.of("reader"), Set.copyOf(Files.readAllLines(readers)));
+            final Set<String> threads = new HashSet<>(Files.readAllLines(readers));
+            threads.remove("birth-note"); // It reads a record of each new file.
+            assertEquals(Set.of("reader"), threads);
         }
     }
 }
