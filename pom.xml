@@ -6,7 +6,7 @@
 
   <groupId>io.quorumlog</groupId>
   <artifactId>quorumlog</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>quorumlog</name>
 
@@ -622,7 +622,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/82b110a/api.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/daemon/system-tests/src/test/resources/old/c505a60/api.jar</path>
               </file>
             </oldVersion>
             <parameter>

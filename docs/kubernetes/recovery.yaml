@@ -18,13 +18,13 @@ spec:
   securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
   containers:
     - name: node
-      image: registry.example.com/quorumlog:0.4.0
+      image: registry.example.com/quorumlog:0.5.0
       command: [sleep, infinity]
       volumeMounts:
         - {name: data, mountPath: /data}
         - {name: backup, mountPath: /backup}
     - name: client
-      image: registry.example.com/quorumlog-client:0.4.0
+      image: registry.example.com/quorumlog-client:0.5.0
       command: [sleep, infinity]
       volumeMounts:
         - {name: backup, mountPath: /backup}

@@ -19,8 +19,10 @@ public final class Level {
     public static final int STREAMS = 5;
     /** The formats of version 0.4. */
     public static final int VERSION_0_4 = 6;
+    /** The formats of version 0.5. */
+    public static final int VERSION_0_5 = 7;
     /** The highest level that this program speaks. */
-    public static final int NEWEST = VERSION_0_4;
+    public static final int NEWEST = VERSION_0_5;
     /**
      * The highest level that an existing cluster reaches without a command. Applications that read the log files stop
      * at an unknown format, and the members cannot tell whether those have been upgraded.
