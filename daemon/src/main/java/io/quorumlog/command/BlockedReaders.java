@@ -229,6 +229,11 @@ public final class BlockedReaders {
         markChanged(changes.hash(new UnsafeBuffer(name)));
     }
 
+    /** For a change to groups whose streams are not known. */
+    public void wakeAll() {
+        areAllDue = !parked.isEmpty();
+    }
+
     private void markChanged(final long hash) {
         if (streams.containsKey(hash)) {
             changed.add(hash);

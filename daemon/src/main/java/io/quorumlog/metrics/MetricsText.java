@@ -27,8 +27,8 @@ public final class MetricsText {
     /** For the labels of all listed groups, because a METRICS reply is queued whole. Any three groups fit. */
     private static final int GROUP_LABEL_BYTES = 8 * 1024;
 
-    /** The same for the four further series per group. */
-    private static final int DETAIL_LABEL_BYTES = 2560;
+    /** The same for the five further series per group. */
+    private static final int DETAIL_LABEL_BYTES = 2048;
 
     private final StringBuilder text = new StringBuilder(32 * 1024);
     private String name; // of the metric whose samples are being written
@@ -215,6 +215,11 @@ public final class MetricsText {
                 GAUGE,
                 "On the leader: of all existing groups.",
                 all.trouble().removedUnread());
+        single(
+                "groups_trimmed_pending",
+                GAUGE,
+                "On the leader: of all existing groups.",
+                all.trouble().removedPending());
         final List<GroupLags.Group> groups = all.largest();
         final List<String> labels = labelsThatFit(groups, GROUP_LABEL_BYTES);
         if (labels.isEmpty()) {
@@ -239,6 +244,8 @@ public final class MetricsText {
         samples.accept(GroupLags.Group::deadLetters);
         metric("group_trimmed_unread_total", COUNTER, "On the leader: messages removed before the group got them.");
         samples.accept(GroupLags.Group::removedUnread);
+        metric("group_trimmed_pending_total", COUNTER, "On the leader: messages removed while they were pending.");
+        samples.accept(GroupLags.Group::removedPending);
     }
 
     private static List<String> labelsThatFit(final List<GroupLags.Group> groups, final int maxBytes) {

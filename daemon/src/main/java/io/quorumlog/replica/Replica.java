@@ -31,10 +31,14 @@ import io.quorumlog.session.DrainStage;
 import io.quorumlog.session.SessionSettings;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.status.LevelMessages;
+import io.quorumlog.stream.DeletionMarkSweeper;
+import io.quorumlog.stream.DeliveryTimeWriter;
 import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.OutageTracker;
 import io.quorumlog.stream.PolicySweeper;
+import io.quorumlog.stream.RemovedPendingCounter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.LogSamples;
@@ -93,6 +97,7 @@ public final class Replica implements ReplicaPort {
     private final BatchAssembler assembler;
 
     private final Streams streams;
+    private final OutageTracker outages;
 
     private final List<BackgroundTask> tasks;
     private final ClusterIdCheck clusterIdCheck;
@@ -237,12 +242,26 @@ public final class Replica implements ReplicaPort {
         log.listen(LogListener.both(table, forwarding.origin));
         proposer.onReplies((replies, index) ->
                 forwarding.origin.onReplies(index, replies.buffer(), Long.BYTES, replies.length() - Long.BYTES));
-        final LagCollector lags = new LagCollector(raft, log, table.rows(), streams);
+        final LagCollector lags = new LagCollector(
+                raft, log, table.rows(), streams, new RemovedPendingCounter(streams, surroundings::onGroupWarning));
         measures = new ReplicaMetrics(config, raft, lags);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
         final Function<BackgroundTask, ReadingTask> reading =
                 task -> new ReadingTask(task, log.reader().reads(), proposer);
+        final DeliveryTimeWriter deliveryTimes = new DeliveryTimeWriter(
+                raft, table.rows(), proposer, streams, sessions.node().blockedReaders()::wakeAll, config.heartbeatNs());
+        outages = new OutageTracker(
+                raft,
+                table,
+                streams.groups(),
+                () -> consensus.diskError(DiskUse.UPDATES, 0) == null,
+                deliveryTimes,
+                config.electionTimeoutNs());
+        streams.groups().beforeSearch(outages::update);
         tasks = List.of(
+                now -> outages.update(),
+                deliveryTimes,
+                new DeletionMarkSweeper(raft, table.rows(), proposer, streams),
                 new IdmpSweeper(raft, table, proposer, streams),
                 reading.apply(new GroupPruner(raft, table.rows(), streams, surroundings::onGroupWarning)),
                 reading.apply(new PolicySweeper(
@@ -304,6 +323,7 @@ public final class Replica implements ReplicaPort {
         sessions.node().onIteration();
         capacity.update(raft, streams, retention.limits().freeBytes(), now);
         streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
+        outages.update();
         sessions.setPolicy(surroundings.accessPolicy());
     }
 

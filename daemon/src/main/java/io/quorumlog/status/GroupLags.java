@@ -13,8 +13,8 @@ import java.util.List;
  */
 public record GroupLags(int groups, long lag, long pending, Trouble trouble, List<Group> largest) {
     /** Of all groups, so that alerts also cover those that are not listed. */
-    public record Trouble(long oldestPendingMs, long deadLetters, long removedUnread) {
-        public static final Trouble NONE = new Trouble(0, 0, 0);
+    public record Trouble(long oldestPendingMs, long deadLetters, long removedUnread, long removedPending) {
+        public static final Trouble NONE = new Trouble(0, 0, 0, 0);
     }
 
     public static final int MAX_LISTED = 50;
@@ -29,7 +29,8 @@ public record GroupLags(int groups, long lag, long pending, Trouble trouble, Lis
             long oldestPendingMs,
             long deliveries,
             long deadLetters,
-            long removedUnread) {}
+            long removedUnread,
+            long removedPending) {}
 
     /**
      * A name as printable text. A name that is not, or that has a backslash, gets {@code \xNN} for each byte outside

@@ -3,6 +3,7 @@ package io.quorumlog.stream;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
+import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.group.Policy;
 import io.quorumlog.stream.index.IdList;
 import io.quorumlog.stream.index.StreamId;
@@ -14,7 +15,11 @@ public final class Claim {
     private enum Action {
         NONE,
         DROP,
-        ASSIGN
+        ASSIGN,
+        /** The owner extends its time, which is no further delivery. */
+        RENEW,
+        /** The message has had its last delivery, and is released to be dead-lettered. */
+        GIVE_UP
     }
 
     // The arguments.
@@ -25,6 +30,9 @@ public final class Claim {
     public long deliveries = -1;
     public boolean isForced;
     public boolean isJustId;
+
+    /** Whether it is an XCLAIM with an idle time of 0 and no options. */
+    public boolean mayRenew;
 
     // The results of the last part.
     public IdList claimed = new IdList();
@@ -44,7 +52,7 @@ public final class Claim {
     }
 
     public boolean isIdle(final long deliveredMs) {
-        return groups.idleMs(deliveredMs) >= minIdleMs;
+        return groups.idleMs(deliveredMs, groups.row().policy()) >= minIdleMs;
     }
 
     /**
@@ -108,9 +116,20 @@ public final class Claim {
         if (!tree.contains(id)) {
             return Action.DROP;
         }
-        final boolean isReserved =
-                !isJustId && deliveries < 0 && groups.row().policy().reserves(writer.deliveries());
-        return !isReserved && isIdle(writer.deliveredMs()) ? Action.ASSIGN : Action.NONE;
+        final Policy policy = groups.row().policy();
+        if (mayRenew
+                && !policy.equals(Policy.OFF)
+                && writer.consumerOfPending() == groups.consumer().number()) {
+            return Action.RENEW;
+        }
+        final boolean counts = !isJustId && deliveries < 0;
+        if (!isIdle(writer.deliveredMs()) || (counts && policy.reserves(writer.deliveries()))) {
+            return Action.NONE;
+        }
+        if (counts && policy.isExhausted(writer.deliveries())) {
+            return PendingCursor.isReleased(writer.deliveredMs()) ? Action.NONE : Action.GIVE_UP;
+        }
+        return Action.ASSIGN;
     }
 
     /** Returns false if the batch is full. */
@@ -119,13 +138,18 @@ public final class Claim {
             return false;
         }
         if (action == Action.DROP) {
-            writer.acknowledge(id);
+            writer.dropRemoved(id);
             dropped.add(id);
             return true;
         }
         final long before = writer.isPending(id) ? writer.deliveries() : 1;
+        if (action == Action.GIVE_UP) {
+            writer.release(id, groups.nowMs(), before);
+            return true;
+        }
+        final boolean keepsCount = isJustId || action == Action.RENEW;
         writer.activateConsumer(groups.nowMs());
-        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : isJustId ? before : Policy.increment(before));
+        writer.assign(id, timeMs, deliveries >= 0 ? deliveries : keepsCount ? before : Policy.increment(before));
         claimed.add(id);
         return true;
     }

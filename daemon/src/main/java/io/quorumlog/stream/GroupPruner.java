@@ -198,7 +198,7 @@ public final class GroupPruner implements BackgroundTask {
             has = pending.next();
         }
         nextId.set(pending.id());
-        final int dropped = Math.max(0, streams.operations().acknowledge(deleted.cursor()));
+        final int dropped = Math.max(0, streams.operations().dropRemoved(deleted.cursor()));
         droppedIds += dropped;
         nextId.set(dropped < deleted.size() ? deleted.get(dropped) : nextId);
         return !has && dropped == deleted.size();

@@ -10,7 +10,6 @@ import io.quorumlog.stream.group.LagRanking;
 import io.quorumlog.stream.group.PendingCursor;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
-import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.RowMap;
 import io.quorumlog.table.TableScan;
@@ -18,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It changes nothing, and
- * never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown or messages are pending.
+ * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It takes each group to the
+ * {@link RemovedPendingCounter} first. It never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown or messages are pending.
  */
 public final class LagCollector implements BackgroundTask {
     private static final int ROWS_PER_SLICE = 512;
@@ -36,6 +35,7 @@ public final class LagCollector implements BackgroundTask {
     private final ReplicaLog log;
 
     private final Streams streams;
+    private final RemovedPendingCounter removed;
     private final TableScan scan;
     private final PendingCursor pending;
 
@@ -48,16 +48,23 @@ public final class LagCollector implements BackgroundTask {
     /** The number of the last visited stream, if it may have more groups. */
     private long unfinishedStream = NONE;
 
-    /** Whether the last visited group has waited for the disk. */
+    /** Whether the last visited group is unfinished, for example because it has waited for the disk. */
     private boolean repeatsGroup;
 
     private int rowsLeft;
+    private long sliceNs;
     private long term = NONE;
     private long completeTerm = NONE;
     private long lastIndexAtStart;
     private long notBeforeNs = Long.MIN_VALUE;
 
-    public LagCollector(final Raft raft, final ReplicaLog log, final RowMap rows, final Streams streams) {
+    public LagCollector(
+            final Raft raft,
+            final ReplicaLog log,
+            final RowMap rows,
+            final Streams streams,
+            final RemovedPendingCounter removed) {
+        this.removed = removed;
         this.raft = raft;
         this.log = log;
         scan = new TableScan(rows, StreamRow.TYPE);
@@ -98,6 +105,7 @@ public final class LagCollector implements BackgroundTask {
         if (!scan.isRunning()) {
             return;
         }
+        sliceNs = nowNs;
         if (visitSlice()) {
             notBeforeNs = nowNs + (streams.work().mayRead() ? SLICE_PAUSE_NS : READ_PAUSE_NS);
         } else {
@@ -154,12 +162,14 @@ public final class LagCollector implements BackgroundTask {
         if (!isFound) {
             return true;
         }
-        final StreamTree tree = streams.tree();
         do {
             group.key.adopt();
             group.decodeValue();
             repeatsGroup = true;
-            current.add(streams.row(), group, group.lag(tree), oldestPendingMs());
+            if (!removed.visit(group, sliceNs)) {
+                return false;
+            }
+            current.add(streams.row(), group, group.lag(streams.tree()), oldestPendingMs());
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {
                 return false;
@@ -176,7 +186,7 @@ public final class LagCollector implements BackgroundTask {
         }
         final long idleMs = pending.consumer() == PendingCursor.RELEASED
                 ? 0
-                : streams.groups().idleMs(pending.deliveredMs());
+                : streams.groups().idleMs(pending.deliveredMs(), group.policy());
         return Math.max(
                 idleMs,
                 pending.id().ms() < PolicyRows.FIRST_TIME_MS

@@ -42,6 +42,7 @@ public final class PolicySweeper implements BackgroundTask {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS_PER_STEP = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_AGE_WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
 
     private final Raft raft;
     private final RowMap rows;
@@ -57,6 +58,11 @@ public final class PolicySweeper implements BackgroundTask {
     private final LongHashSet tooBig = new LongHashSet();
 
     private final Map<String, Long> warnedNs = new HashMap<>();
+
+    /** The numbers of the streams that were named since {@link #maxAgeWarnedNs}. */
+    private final LongHashSet maxAgeWarned = new LongHashSet();
+
+    private long maxAgeWarnedNs;
 
     /** The group at which the stream that the scan has passed last continues. */
     private @Nullable UnsafeBuffer group;
@@ -174,15 +180,36 @@ public final class PolicySweeper implements BackgroundTask {
         tree.find(Math.min(firstTimed, tree.end() - 1));
         final long oldestMs = tree.id().ms();
         if (oldestMs < PolicyRows.FIRST_TIME_MS || oldestMs > 2 * streams.nowMs()) {
-            if (mayWarn("MAXAGE")) {
+            if (mayWarnOfMaxAge()) {
                 warnings.accept(
                         "MAXAGE does not delete " + describe(tree.id()) + ": its ID is not a time in milliseconds");
             }
             return 0;
         }
+        warnOfFutureId();
         final long cutoffMs =
                 oldestMs > streams.nowMs() ? 0 : ageLimit.cutoffMs(maxAgeMs, oldestMs, previousNs, passNs);
         return cutoffMs > oldestMs ? tree.rankFrom(new StreamId().set(cutoffMs, 0)) - tree.first() : 0;
+    }
+
+    /** Generated IDs never fall below the last one, so they all get its time. */
+    private void warnOfFutureId() {
+        final StreamId last = streams.row().lastId();
+        if ((last.ms() < 0 || groups.isInFuture(last.ms())) && mayWarnOfMaxAge()) {
+            warnings.accept("MAXAGE does not delete " + describe(last)
+                    + " or any later one until the time in that ID, which is in the"
+                    + " future. Limit the stream with XTRIM MAXLEN. To repair it once all messages are processed, run XTRIM key MAXLEN 0,"
+                    + " XSETID key 0, and XGROUP SETID key group 0 for each group");
+        }
+    }
+
+    /** Each stream has its own pause, so that the first does not hide the others. */
+    private boolean mayWarnOfMaxAge() {
+        if (passNs - maxAgeWarnedNs >= MAX_AGE_WARNING_PAUSE_NS) {
+            maxAgeWarnedNs = passNs;
+            maxAgeWarned.clear();
+        }
+        return maxAgeWarned.size() < MAX_NAMED && maxAgeWarned.add(streams.row().number);
     }
 
     /** Returns whether the group is done for this pass. */
@@ -219,7 +246,7 @@ public final class PolicySweeper implements BackgroundTask {
         if (index == 0) {
             final IdList deleted = new IdList();
             deleted.add(due.id());
-            return streams.operations().acknowledge(deleted.cursor()) > 0;
+            return streams.operations().dropRemoved(deleted.cursor()) > 0;
         }
         final DeadLetter.Obstacle obstacle = new DeadLetter(streams).move(due.id(), index, due.deliveries());
         if (obstacle != null && obstacle != DeadLetter.Obstacle.NOT_ACCEPTED) {

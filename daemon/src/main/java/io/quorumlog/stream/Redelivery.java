@@ -46,6 +46,7 @@ public final class Redelivery {
 
     private int fresh;
     private boolean hasGuessed;
+    private boolean takesTurns;
 
     public Redelivery(final Streams streams, final long claimMs) {
         this.streams = streams;
@@ -67,7 +68,7 @@ public final class Redelivery {
                                 most,
                                 id -> mayExist(id, tree),
                                 found))
-                || (policy.redeliverMs() > 0 && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
+                || (!policy.equals(Policy.OFF) && !find(DueOrder.REDELIVERY, 0, most, unused -> true, found))) {
             return false;
         }
         if (hasGuessed) {
@@ -80,18 +81,20 @@ public final class Redelivery {
             // After XGROUP SETID, these are about to be delivered as new.
             found.removeIf(due -> due.id().compare(groups.row().lastId()) > 0 && tree.contains(due.id()));
         }
+        final long lag = takesNew ? groups.row().lag(tree) : 0;
+        // Redeliveries and new messages take turns, so that messages which keep failing starve no others.
+        takesTurns = claimMs == NO_CLAIM && lag > 0;
+        final long room = takesTurns && groups.row().prefersNew ? Math.max(0, most - lag) : most;
         final Set<StreamId> seen = new TreeSet<>(StreamId::compare);
         for (final DueIndex.Due due : found) {
-            if (!isLast && again.size() < most && seen.add(due.id())) {
-                choose(due, tree, mayBeLast);
+            if (!isLast && again.size() < room && seen.add(due.id())) {
+                choose(due, tree, mayBeLast && room == most);
             }
         }
         if (claimMs == NO_CLAIM) {
             again.sort(Comparator.comparing(DueIndex.Due::id, StreamId::compare));
         }
-        fresh = isLast || !takesNew
-                ? 0
-                : (int) Math.min(most - again.size(), groups.row().lag(tree));
+        fresh = isLast ? 0 : (int) Math.min(most - again.size(), lag);
         if (fresh > 0 && policy.isExhausted(1)) {
             isLast = mayBeLast;
             fresh = isLast ? 1 : 0;
@@ -175,12 +178,16 @@ public final class Redelivery {
                 writer.acknowledge(due.id());
             }
             ids.add(due.id());
-            history.add(new StreamId().set(groups.idleMs(Math.max(0, due.deliveredMs())), due.deliveries()));
+            history.add(new StreamId().set(groups.idleMs(Math.max(0, due.deliveredMs()), policy), due.deliveries()));
         }
         groups.row().deliveries += ids.size();
+        final int redelivered = ids.size();
         deliverNew(isTracked);
+        if (ids.size() > 0) {
+            groups.row().prefersNew = takesTurns && ids.size() == redelivered;
+        }
         for (int i = 0; i < deleted.size() && writer.mayAssign(); i++) {
-            writer.acknowledge(deleted.get(i).id());
+            writer.dropRemoved(deleted.get(i).id());
         }
         for (int i = 0; i < exhausted.size() && writer.mayAssign(); i++) {
             if (!ids.contains(exhausted.get(i).id())) {

@@ -1,6 +1,7 @@
 package io.quorumlog.stream;
 
 import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.stream.group.DeletionMarks;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
@@ -40,12 +41,19 @@ public final class Removal {
     private final long lastStep;
     private final Map<UnsafeBuffer, IdList> acknowledged = new LinkedHashMap<>();
     private final IdList inner = new IdList();
+
+    /** The messages that their consumer deletes. */
+    private final IdList finished = new IdList();
+
     private final StreamId maxDeleted = new StreamId();
 
     /** How many of the oldest messages it removes. */
     private long oldest;
 
     private int pendingBytes;
+
+    /** The group of XACKDEL. */
+    private @Nullable UnsafeBuffer acknowledging;
 
     public Removal(final Streams streams, final Mode mode) {
         this.streams = streams;
@@ -79,6 +87,15 @@ public final class Removal {
             return ABSENT;
         }
         final long rank = tree.canFind(id) && !inner.contains(id) ? tree.rankFrom(id) : -1;
+        acknowledging = group;
+        if (group == null
+                && mode != Mode.ACKED
+                && rank >= tree.first() + oldest
+                && streams.hasRoom(false)
+                && groups.isHeldByOneConsumer(id)) {
+            finished.add(id);
+            pendingBytes += DeletionMarks.EFFECT_BYTES;
+        }
         if (mode == Mode.DELREF && !dropReferences(id, group)) {
             return UNFINISHED;
         }
@@ -225,11 +242,18 @@ public final class Removal {
     }
 
     void applyReserved() {
-        groups.writer().useReserved(pendingBytes);
+        for (int i = 0; i < finished.size(); i++) {
+            groups.marks().put(finished.get(i));
+        }
+        groups.writer().useReserved(pendingBytes - finished.size() * DeletionMarks.EFFECT_BYTES);
         acknowledged.forEach((group, ids) -> {
             groups.select(group);
             for (int i = 0; i < ids.size(); i++) {
-                groups.writer().acknowledge(ids.get(i));
+                if (group.equals(acknowledging)) {
+                    groups.writer().acknowledge(ids.get(i));
+                } else {
+                    groups.writer().dropRemoved(ids.get(i));
+                }
             }
             groups.writer().store();
         });

@@ -124,6 +124,9 @@ public final class StreamOperations {
             return NOT_ACCEPTED;
         }
         for (int i = 0; i < live.size(); i++) {
+            if (streams.hasRoom(false) && groups.isHeldByOneConsumer(live.get(i))) {
+                groups.marks().put(live.get(i));
+            }
             writer.remove(streams.tree().rankFrom(live.get(i)), live.get(i));
         }
         writer.store();
@@ -200,19 +203,28 @@ public final class StreamOperations {
         return true;
     }
 
-    /** Deletes the selected consumer's pending messages, as many as fit a batch, and the consumer once it has none. */
+    /** Deletes or releases the selected consumer's pending messages, as many as fit a batch, and the consumer once it has none. */
     public boolean deleteConsumer() {
         if (!groupWriter.reserve(
                 GroupWriter.deleteConsumerBytes(groups.consumer().pending()))) {
             return false;
         }
-        groupWriter.deleteConsumer();
+        groupWriter.deleteConsumer(groups.nowMs());
         groupWriter.store();
         return true;
     }
 
     /** Takes as many IDs as fit a batch and an iteration. Returns how many of them were pending. */
     public int acknowledge(final IdCursor ids) {
+        return removePending(ids, false);
+    }
+
+    /** Like {@link #acknowledge}, for messages that have left the stream. */
+    public int dropRemoved(final IdCursor ids) {
+        return removePending(ids, true);
+    }
+
+    private int removePending(final IdCursor ids, final boolean areRemoved) {
         int count = 0;
         while (ids.remaining() > 0 && groupWriter.maySearch() && (count == 0 || groupWriter.mayAcknowledge())) {
             final StreamId id = ids.id();
@@ -220,7 +232,11 @@ public final class StreamOperations {
                 if (count++ == 0 && !groupWriter.reserve(GroupWriter.acknowledgeBytes(ids.remaining() + 1L))) {
                     return NOT_ACCEPTED;
                 }
-                groupWriter.acknowledge(id);
+                if (areRemoved) {
+                    groupWriter.dropRemoved(id);
+                } else {
+                    groupWriter.acknowledge(id);
+                }
             }
         }
         if (count > 0) {
@@ -246,6 +262,20 @@ public final class StreamOperations {
         streams.reader().reads().defer(wasDeferring);
         groupWriter.store();
         return count;
+    }
+
+    /** Releases pending messages that have had their last delivery, so that they are dead-lettered. Takes as many as fit a batch. */
+    public boolean releaseExhausted(final IdList ids) {
+        if (!groupWriter.reserve(GroupWriter.changeBytes(ids.size()))) {
+            return false;
+        }
+        for (int i = 0; i < ids.size() && groupWriter.mayAssign(); i++) {
+            if (groupWriter.isPending(ids.get(i))) {
+                groupWriter.release(ids.get(i), groups.nowMs(), groupWriter.deliveries());
+            }
+        }
+        groupWriter.store();
+        return true;
     }
 
     /** Like {@link #deliver}, for the first of the consumer's pending messages. */

@@ -5,6 +5,7 @@ import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.group.DeletionMarks;
 import io.quorumlog.stream.group.GroupWriter;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamIndex;
@@ -104,10 +105,13 @@ public final class StreamWriter {
         return largeMessage;
     }
 
-    /** Covers this many calls of {@link #remove}. */
+    /** Covers this many calls of {@link #remove}, each with one of the {@link DeletionMarks}. */
     public boolean reserveRemove(final int messages) {
         final int nodes = messages * stream.height;
-        return proposer.reserve(nodes, nodes * index.maxListBytes(), messages * index.maxListBytes() + changeBytes());
+        return proposer.reserve(
+                nodes,
+                nodes * index.maxListBytes(),
+                messages * (index.maxListBytes() + DeletionMarks.EFFECT_BYTES) + changeBytes());
     }
 
     /** Covers one of the other changes. */

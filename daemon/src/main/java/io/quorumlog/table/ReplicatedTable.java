@@ -62,6 +62,8 @@ public final class ReplicatedTable implements LogListener {
     private boolean isComplete;
 
     private long lastAppliedIndex;
+    private long replayedEntries;
+    private long lastReplayedMs;
 
     public ReplicatedTable(final ReplicaLog log, final TableLimits limits) {
         this(log, limits, bytes -> {});
@@ -187,6 +189,8 @@ public final class ReplicatedTable implements LogListener {
                         effects.valueLength());
             }
             lastAppliedIndex = entry.index();
+            replayedEntries++;
+            lastReplayedMs = entry.timestampMs();
         } else if (entry.kind() == RecordKind.CHECKPOINT) {
             onCheckpoint(entry.index(), entry.buffer().getLong(LogRecord.HEADER_LENGTH, LITTLE_ENDIAN));
         }
@@ -237,6 +241,16 @@ public final class ReplicatedTable implements LogListener {
     /** Whether the rows are exactly those of the log. */
     public boolean isComplete() {
         return stage == Stage.CURRENT && isComplete;
+    }
+
+    /** The number of table entries that were applied from the log. A leader's own changes are not among them. */
+    public long replayedEntries() {
+        return replayedEntries;
+    }
+
+    /** The timestamp of the last of the {@link #replayedEntries}. */
+    public long lastReplayedMs() {
+        return lastReplayedMs;
     }
 
     public RowMap rows() {

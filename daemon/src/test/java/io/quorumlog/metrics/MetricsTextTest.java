@@ -111,7 +111,11 @@ class MetricsTextTest {
     @Test
     void groupsHaveTotalsAndSeriesOfTheirOwn() {
         final GroupLags groups = new GroupLags(
-                70, 900, 80, GroupLags.Trouble.NONE, List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0)));
+                70,
+                900,
+                80,
+                GroupLags.Trouble.NONE,
+                List.of(new GroupLags.Group("a\"} 1", "\\xff", 9, 8, 0, 0, 0, 0, 0)));
         final Map<String, String> samples = samples(text("leader", 3, 0, groups));
 
         assertEquals("70", samples.get("quorumlog_groups"));
@@ -142,6 +146,7 @@ class MetricsTextTest {
                         1,
                         1,
                         Long.MAX_VALUE,
+                        1,
                         1,
                         1))
                 .toList();

@@ -2,18 +2,26 @@ package io.quorumlog.replica;
 
 import static io.quorumlog.replica.GroupReplies.adds;
 import static io.quorumlog.replica.GroupReplies.ids;
+import static io.quorumlog.replica.GroupReplies.range;
 import static java.nio.file.StandardOpenOption.READ;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.status.GroupLags;
+import io.quorumlog.stream.RowAudit;
 import io.quorumlog.table.TableLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redelivery, dead letters and MAXAGE. */
 class PolicyTest {
@@ -196,7 +204,7 @@ class PolicyTest {
                         member.replica.figures().groups())
                 .largest()
                 .get(0);
-        assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105), group);
+        assertEquals(new GroupLags.Group("s", "g", 10, 9, group.oldestPendingMs(), 10, 1, 105, 4), group);
         assertEquals(8500, group.oldestPendingMs(), 1000);
     }
 
@@ -239,5 +247,159 @@ class PolicyTest {
         member.idle(1);
         member.ask("XGROUP SETID s g 0");
         assertEquals(List.of(1, 2), read());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 3000})
+    void deletedConsumerLeavesItsMessagesToTheGroup(final int messages) {
+        start(messages, "REDELIVER 600000");
+        member.ask(Collections.nCopies(messages, "XREADGROUP GROUP g c COUNT 1 STREAMS s >")
+                .toArray(String[]::new));
+        member.ask(IntStream.rangeClosed(1, messages)
+                .mapToObj(id -> "XCLAIM s g c 0 " + id + " JUSTID IDLE " + id)
+                .toArray(String[]::new));
+        member.ask("XACK s g 1");
+        final ReplicaClient blocked = member.connect();
+        blocked.send("XREADGROUP GROUP g other COUNT 1 BLOCK 0 STREAMS s >");
+        member.iterate();
+
+        assertEquals(messages - 1, member.number("XGROUP DELCONSUMER s g c"));
+
+        member.idle(1);
+        final List<Integer> delivered = new ArrayList<>(ids(blocked.replies()));
+        assertEquals(1, delivered.size());
+        for (List<Integer> batch = read(); !batch.isEmpty(); batch = read()) {
+            delivered.addAll(batch);
+        }
+        assertEquals(range(2, messages), delivered.stream().sorted().toList());
+        RowAudit.of(member.replica.table().rows());
+    }
+
+    @Test
+    void handoverLosesNoMessageWhoseNextDeliveryIsItsLast() {
+        start(3, "REDELIVER 600000 MAXDELIVER 2 DEADLETTER dead");
+        read();
+        assertEquals(
+                "*0 +QUEUED *1 :3",
+                member.ask("XCLAIM s g heir 0 1 2 3", "MULTI", "XGROUP DELCONSUMER s g c", "EXEC")
+                        .replace(" +OK", ""));
+        assertEquals(List.of(List.of(1), List.of(2), List.of(3)), List.of(read(), read(), read()));
+    }
+
+    @Test
+    void withoutRedeliveryADeletedConsumerTakesItsMessagesAlong() {
+        start(2, "OFF");
+        read();
+        assertEquals(":2 *0", member.ask("XGROUP DELCONSUMER s g c", "XPENDING s g - + 9"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"REDELIVER 3000 MAXDELIVER 1", "REDELIVER 3000 MAXDELIVER 5", "MAXDELIVER 2"})
+    void ownersClaimRenewsWithoutCounting(final String policy) {
+        start(1, policy + " DEADLETTER dead");
+        read();
+        for (int second = 0; second < 12; second++) {
+            member.idle(1);
+            assertEquals(member.ask("XRANGE s 1 1"), member.ask("XCLAIM s g c 0 1"));
+            assertEquals("*-1 :0", member.ask("XREADGROUP GROUP g other STREAMS s >", "XLEN dead"));
+        }
+        assertEquals(1, deliveries());
+    }
+
+    private long deliveries() {
+        final String row = member.ask("XPENDING s g - + 1");
+        return Long.parseLong(row.substring(row.lastIndexOf(':') + 1));
+    }
+
+    @Test
+    void otherClaimsStillCount() {
+        start(1, "REDELIVER 600000");
+        read();
+        member.ask("XCLAIM s g d 0 1", "XCLAIM s g d 0 1 IDLE 5", "XCLAIM s g d 1 1", "XAUTOCLAIM s g d 0 0");
+        assertEquals(5, deliveries());
+        member.ask("XGROUP POLICY s g OFF", "XCLAIM s g d 0 1");
+        assertEquals(6, deliveries());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XAUTOCLAIM s g c 10 0",
+                "XCLAIM s g c 10 1",
+                "XREADGROUP GROUP g c STREAMS s 0",
+                "XREADGROUP GROUP g c CLAIM 10 STREAMS s >"
+            })
+    void limitHoldsHoweverAMessageIsDelivered(final String request) {
+        start(1, "MAXDELIVER 3 DEADLETTER dead");
+        int delivered = read().size();
+        for (int i = 0; i < 6; i++) {
+            member.idle(1);
+            delivered += member.ask(request).contains("$1 f") ? 1 : 0;
+        }
+        assertEquals(3, delivered);
+        assertEquals(":1 *0", member.ask("XLEN dead", "XPENDING s g - + 9"));
+    }
+
+    @Test
+    void reportedFailureWaitsAsATimeoutDoes() {
+        start(1, "REDELIVER 900 BACKOFF 600000 MAXDELIVER 4 DEADLETTER dead");
+        final List<Integer> seconds = new ArrayList<>();
+        for (int second = 0; second < 8; second++) {
+            while (!read().isEmpty()) {
+                seconds.add(second);
+                member.ask("XNACK s g FAIL IDS 1 1");
+            }
+            member.idle(1);
+        }
+        assertEquals(List.of(0, 1, 3, 7), seconds);
+        assertEquals(1, member.number("XLEN dead"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SILENT IDS 1 1", "FAIL IDS 1 1 RETRYCOUNT 0"})
+    void releaseThatIsNoFailureDoesNotWait(final String options) {
+        start(1, "REDELIVER 900 BACKOFF 600000");
+        read();
+        member.ask("XNACK s g " + options);
+        assertEquals(List.of(1), read());
+    }
+
+    /** Message 2 stands for those of a crashed consumer. */
+    @ParameterizedTest
+    @ValueSource(strings = {"XNACK s g FAIL IDS 1 1", "XNACK s g SILENT IDS 1 1", "XCLAIM s g c 0 1 IDLE 900 JUSTID"})
+    void failingMessageStarvesNoOther(final String failure) {
+        start(5, "REDELIVER 900");
+        member.ask("XREADGROUP GROUP g c COUNT 2 STREAMS s >");
+        final Set<Integer> done = new TreeSet<>();
+        for (int i = 0; i < 12; i++) {
+            final int id =
+                    ids(member.ask("XREADGROUP GROUP g c COUNT 1 STREAMS s >")).get(0);
+            if (i == 0) {
+                member.idle(1);
+            }
+            member.ask(id == 1 ? failure : "XACK s g " + id);
+            done.add(id);
+        }
+        assertEquals(Set.copyOf(range(1, 5)), done);
+    }
+
+    @Test
+    void maxAgeNamesEachStreamWithAnIdInTheFutureAndItsRemedyWorks() {
+        final long nextYearMs = member.wallMs() + TimeUnit.DAYS.toMillis(365);
+        for (final String stream : List.of("s", "t")) {
+            member.ask(
+                    "XADD " + stream + " * f v",
+                    "XADD " + stream + " " + nextYearMs + " f v",
+                    "XCFGSET " + stream + " MAXAGE 2000");
+        }
+        member.idle(4);
+        assertEquals(2, member.notices.size(), member.notices::toString);
+        for (final String text : List.of("stream 's'", "stream 't'", "XTRIM key MAXLEN 0, XSETID key 0")) {
+            assertTrue(member.notices.toString().contains(text), member.notices::toString);
+        }
+        assertEquals(":1 +OK", member.ask("XTRIM s MAXLEN 0", "XSETID s 0"));
+        member.ask("XADD s * f v");
+        member.idle(4);
+        assertEquals(0, member.number("XLEN s"));
     }
 }

@@ -259,6 +259,8 @@ final class ScriptedCluster {
         /** As after SIGSTOP: the member does nothing, but its clock runs and frames queue up for it. */
         boolean isStalled;
 
+        long clockOffsetMs;
+
         /** Applies from the next start. */
         int maxEntryBytes = MAX_ENTRY_BYTES;
 
@@ -350,7 +352,7 @@ final class ScriptedCluster {
             if (isStalled) {
                 return;
             }
-            replica.time(nowNs, wallMs);
+            replica.time(nowNs, wallMs + clockOffsetMs);
             while (!inbox.isEmpty()) {
                 final Frame frame = inbox.remove();
                 if (reachable.contains(frame.from())) {

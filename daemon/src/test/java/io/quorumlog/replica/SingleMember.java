@@ -162,6 +162,11 @@ final class SingleMember {
         }
     }
 
+    /** Lets time pass in which the member does not run. */
+    void stall(final long ms) {
+        nowNs += ms * MS;
+    }
+
     /** Runs one event-loop iteration, which takes a millisecond and flushes everything. */
     void iterate() {
         iterate(MS);

@@ -113,7 +113,7 @@ class SlowDiskTest {
     void messagesThatADryRunHasRedeliveredAreStillDue() {
         start(LARGE.withStreams(1 << 20, 16, 4), 3000, "XGROUP POLICY s g REDELIVER 60000");
         cold.ask(each(100, i -> "XREADGROUP GROUP g c" + i + " COUNT 1 STREAMS s >"));
-        cold.clockJumpMs = 61_000;
+        cold.idle(61);
         final String read = "XREADGROUP GROUP g d COUNT 100 STREAMS s >";
         execOnHungDisk(read, read, "XDEL s 1700").session.close();
         disk.delay = 3;

@@ -90,6 +90,7 @@ public final class ClaimCommand implements Handler, BlockingRead.Attempts {
         while (arguments.acceptId(cursor)) {
             claim.candidates.add(cursor);
         }
+        claim.mayRenew = claim.minIdleMs <= 0 && !arguments.hasNext();
         while (arguments.hasNext()) {
             if (arguments.accept(Keyword.FORCE)) {
                 claim.isForced = true;

@@ -32,7 +32,7 @@ public final class GroupCommand implements Handler {
             XGROUP CREATECONSUMER key group consumer
                 Adds a consumer, as its first read would.
             XGROUP DELCONSUMER key group consumer
-                Deletes a consumer. Its pending messages are not delivered again.
+                Deletes a consumer. Its pending messages are delivered again only under a policy with REDELIVER.
             XGROUP POLICY key group [OFF | [REDELIVER ms [BACKOFF max-ms]] [MAXDELIVER n DEADLETTER key]]
                 Returns or replaces the policy for messages that are not acknowledged.
             """;
@@ -176,6 +176,7 @@ public final class GroupCommand implements Handler {
         }
         final ConsumerRow consumer = streams.groups().consumer();
         final long before = consumer.pending();
+        context.node().blockedReaders().onChange(request.argumentBytes(KEY));
         return streams.operations().deleteConsumer()
                 ? context.request().endPart(before - consumer.pending(), consumer.pending() == 0, result.changes(1))
                 : result.changed(false);

@@ -147,6 +147,14 @@ public final class NackCommand implements Handler {
         }
         for (int i = 0; i < ids.size(); i++) {
             final long before = writer.isPending(ids.get(i)) ? writer.deliveries() : 0;
+            if (!isSilent
+                    && !isFatal
+                    && deliveries < 0
+                    && before > 0
+                    && groups.row().policy().delaysRetry(before)) {
+                writer.releaseAfterWait(ids.get(i), groups.nowMs(), before);
+                continue;
+            }
             writer.release(
                     ids.get(i),
                     groups.nowMs(),

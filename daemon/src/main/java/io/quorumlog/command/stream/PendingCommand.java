@@ -86,14 +86,16 @@ public final class PendingCommand implements Handler {
                 && pending.seek(
                         from,
                         isOfAll ? PendingCursor.ANY_CONSUMER : groups.consumer().number(),
-                        deliveredMs -> groups.idleMs(deliveredMs) >= minIdleMs);
+                        deliveredMs -> groups.idleMs(deliveredMs, groups.row().policy()) >= minIdleMs);
         int listed = 0;
         for (; has && listed < count && pending.id().compare(to) <= 0 && list.mayContinue(); listed++) {
             list.replies.arrayHeader(4);
             list.replies.id(pending.id());
             names.write(pending.consumer(), list.replies);
             list.replies.integer(
-                    pending.consumer() == PendingCursor.RELEASED ? -1 : groups.idleMs(pending.deliveredMs()));
+                    pending.consumer() == PendingCursor.RELEASED
+                            ? -1
+                            : groups.idleMs(pending.deliveredMs(), groups.row().policy()));
             list.replies.integer(pending.deliveries());
             has = listed + 1 < count && pending.next();
         }

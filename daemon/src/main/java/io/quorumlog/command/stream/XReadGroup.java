@@ -437,7 +437,15 @@ public final class XReadGroup extends StreamsRead {
     private Outcome listPart(final ReplyPlan messages) {
         final boolean isSeenDue = selectConsumer();
         isUncounted |= !streams.hasRoom(false);
-        final IdList ids = nextPending();
+        final IdList exhausted = new IdList();
+        final IdList ids = nextPending(exhausted);
+        if (exhausted.size() > 0) {
+            if (!streams.operations().releaseExhausted(exhausted)) {
+                return Outcome.AFTER_APPENDS_RESUME;
+            }
+            changes++;
+            return Outcome.YIELD;
+        }
         if (!prefetcher.load(ids, ids.size(), streams.tree(), streams.work())) {
             return Outcome.YIELD;
         }
@@ -468,7 +476,8 @@ public final class XReadGroup extends StreamsRead {
         return hasMore && listed < wanted ? Outcome.YIELD : Outcome.TAKEN;
     }
 
-    private IdList nextPending() {
+    /** @param exhausted gets those that have had their last delivery, unless a timeout will end that */
+    private IdList nextPending(final IdList exhausted) {
         final IdList ids = new IdList();
         final StreamId from = lastListed.copy();
         final long number = groups.consumer().number();
@@ -478,6 +487,9 @@ public final class XReadGroup extends StreamsRead {
         while (has) {
             if (!isUncounted && groups.row().policy().reserves(pending.deliveries())) {
                 has = pending.nextRun();
+            } else if (!isUncounted && groups.row().policy().isExhausted(pending.deliveries())) {
+                exhausted.add(pending.id());
+                has = exhausted.size() < Lookups.MAX_MESSAGES && pending.next();
             } else {
                 ids.add(pending.id());
                 has = ids.size() < most && pending.next();

@@ -95,7 +95,7 @@ public final class DueIndex {
     }
 
     private long dueMs(final long deliveredMs, final long deliveries) {
-        return order.timeMs(groups.row().policy(), groups.isInFuture(deliveredMs) ? 0 : deliveredMs, deliveries);
+        return order.timeMs(groups, deliveredMs, deliveries);
     }
 
     /**

@@ -48,6 +48,10 @@ public final class DueIndexes {
                 .follow(staged);
     }
 
+    void forgetAll() {
+        byGroup.clear();
+    }
+
     void forget() {
         byGroup.remove(groups.row().number);
     }

@@ -7,13 +7,32 @@ public enum DueOrder {
     REDELIVERY,
     DEAD_LETTER;
 
-    long timeMs(final Policy policy, final long deliveredMs, final long deliveries) {
+    /** For a pending message of the selected group. */
+    long timeMs(final Groups groups, final long deliveredMs, final long deliveries) {
+        final Policy policy = groups.row().policy();
         final boolean isExhausted = policy.isExhausted(deliveries);
         return switch (this) {
-            case IDLE -> isExhausted && PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : deliveredMs;
+            case IDLE ->
+                isExhausted && PendingCursor.isReleased(deliveredMs) ? Policy.NEVER : idleSinceMs(groups, deliveredMs);
             case REDELIVERY ->
-                isExhausted || deliveries == Policy.FATAL ? Policy.NEVER : policy.timeoutMs(deliveredMs, deliveries);
-            case DEAD_LETTER -> isExhausted ? policy.timeoutMs(deliveredMs, deliveries) : Policy.NEVER;
+                policy.redelivers(deliveredMs, deliveries) ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
+            case DEAD_LETTER -> isExhausted ? timeoutMs(groups, deliveredMs, deliveries) : Policy.NEVER;
         };
+    }
+
+    private static long idleSinceMs(final Groups groups, final long deliveredMs) {
+        return groups.isInFuture(deliveredMs) && groups.row().policy().equals(Policy.OFF) ? 0 : deliveredMs;
+    }
+
+    /** A released message counts from its release, so one that keeps failing does not stay ahead of those that time out. */
+    private static long timeoutMs(final Groups groups, final long deliveredMs, final long deliveries) {
+        if (PendingCursor.isReleased(deliveredMs)) {
+            final long releasedMs = PendingCursor.releasedMs(deliveredMs);
+            return releasedMs > groups.nowMs() ? 0 : releasedMs;
+        }
+        final Policy policy = groups.row().policy();
+        return policy.redeliverMs() == 0
+                ? Policy.NEVER
+                : groups.outages().endOfWait(deliveredMs, policy.waitMs(deliveries));
     }
 }

@@ -4,16 +4,22 @@ import io.quorumlog.codec.record.TableEntry;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.stream.index.StreamTree;
+import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** A consumer group's row, decoded. The value is the fields in the order below, of eight bytes each. Those after the seventh
- * are 0 if they are missing, and version 0.3 ignores them. */
+ * are 0 if they are missing. Version 0.3 ignores them, and version 0.4 those after the policy. Both drop what they ignore. */
 public final class GroupRow {
     public static final long UNKNOWN_ENTRIES_READ = -1;
 
     private static final int PENDING_FIELD = 4;
-    private static final int VALUE_LENGTH = 13 * Long.BYTES;
+    private static final int VALUE_LENGTH = 17 * Long.BYTES;
+
+    /** If all later fields are 0. No earlier version writes this length. */
+    private static final int SHORT_LENGTH = 10 * Long.BYTES;
+
     static final int MAX_EFFECT_BYTES =
             TableEntry.EFFECT_HEADER_LENGTH + GroupKey.OF_STREAM + Groups.MAX_NAME_LENGTH + VALUE_LENGTH;
 
@@ -36,6 +42,17 @@ public final class GroupRow {
 
     public long deadLetters;
     Policy policy = Policy.OFF;
+
+    /** The messages that were removed from the stream while they were pending, unless their consumer deleted them. */
+    public long removedPending;
+
+    /** Pending IDs up to this one are no longer added to {@link #removedPending}. */
+    public final StreamId countedUpTo = new StreamId();
+
+    /** Whether the last redelivery left no room for new messages, which therefore come first now. */
+    public boolean prefersNew;
+
+    boolean isFromEarlierVersion;
 
     public final GroupKey key;
     public long streamNumber;
@@ -89,6 +106,18 @@ public final class GroupRow {
                     ? Policy.OFF
                     : new Policy(optional(10), optional(11), optional(12));
         }
+        removedPending = optional(13);
+        countedUpTo.set(optional(14), optional(15));
+        prefersNew = optional(16) != 0;
+        isFromEarlierVersion = key.row.valueLength() < VALUE_LENGTH && key.row.valueLength() != SHORT_LENGTH;
+    }
+
+    void decode(final Row found) {
+        streamNumber = found.buffer().getLong(found.keyOffset() + 1, ByteOrder.LITTLE_ENDIAN);
+        key.begin(GroupKey.GROUP, streamNumber)
+                .add(found.buffer(), found.keyOffset() + GroupKey.OF_STREAM, found.keyLength() - GroupKey.OF_STREAM)
+                .find();
+        decodeValue();
     }
 
     private long optional(final int field) {
@@ -120,6 +149,10 @@ public final class GroupRow {
         key.setField(10, policy.redeliverMs());
         key.setField(11, policy.backoffMs());
         key.setField(12, policy.maxDeliveries());
-        return policy.equals(Policy.OFF) ? 9 * Long.BYTES : VALUE_LENGTH;
+        key.setField(13, removedPending);
+        key.setField(14, countedUpTo.ms());
+        key.setField(15, countedUpTo.sequence());
+        key.setField(16, prefersNew ? 1 : 0);
+        return policy.equals(Policy.OFF) && removedPending == 0 && countedUpTo.isZero() ? SHORT_LENGTH : VALUE_LENGTH;
     }
 }

@@ -9,6 +9,7 @@ import io.quorumlog.stream.index.StreamTree;
 import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Changes the {@linkplain Groups#select selected} group, on the leader. Does not allocate.
@@ -31,6 +32,11 @@ public final class GroupWriter {
     /** Searches in the table that take about a millisecond. */
     private static final int MAX_LOADS = 2048;
 
+    /** An order of release that is further ahead than this comes from a clock that has gone back. */
+    private static final long MAX_RELEASE_AHEAD_MS = 1000;
+
+    private static final int MAX_UNREPORTED = 10_000;
+
     /** No log index needs more bits. */
     private static final int INDEX_BITS = 48;
 
@@ -49,7 +55,12 @@ public final class GroupWriter {
     private final GroupKey key;
     private final StreamId position = new StreamId();
     private final DueIndexes due;
+    private final DeletionMarks marks;
     private final StreamId lastReleased = new StreamId();
+
+    /** The numbers of the groups whose count of removed pending messages has risen since it was logged. */
+    public final LongHashSet unreported = new LongHashSet();
+
     private long releaseOrder;
     private boolean isConsumerActive;
     private long numberedIndex;
@@ -62,8 +73,10 @@ public final class GroupWriter {
             final StreamRow stream,
             final GroupRow group,
             final ConsumerRow consumer,
-            final DueIndexes due) {
+            final DueIndexes due,
+            final DeletionMarks marks) {
         this.due = due;
+        this.marks = marks;
         this.log = log;
         this.rows = rows;
         this.proposer = proposer;
@@ -99,7 +112,7 @@ public final class GroupWriter {
 
     /** For deleting a consumer with this many pending messages. */
     public static int deleteConsumerBytes(final long messages) {
-        return bytes(FIXED_BYTES, messages, PendingEditor.DELETE_BYTES);
+        return bytes(FIXED_BYTES, messages, PendingEditor.MAX_SET_BYTES);
     }
 
     private static int bytes(final int fixed, final long messages, final int each) {
@@ -164,6 +177,9 @@ public final class GroupWriter {
         group.deliveries = 0;
         group.deadLetters = 0;
         group.policy = Policy.OFF;
+        group.removedPending = 0;
+        group.countedUpTo.set(0, 0);
+        group.prefersNew = false;
     }
 
     /** Starts to count the messages that are removed unread. */
@@ -236,18 +252,24 @@ public final class GroupWriter {
         isConsumerActive = true;
     }
 
-    /** Deletes as many of the consumer's pending messages as the reservation covers, and then the consumer, if it can. */
-    public boolean deleteConsumer() {
+    /**
+     * Deletes as many of the consumer's pending messages as the reservation covers, and then the consumer, if it can. Under REDELIVER,
+     * it releases the messages instead.
+     */
+    public boolean deleteConsumer(final long nowMs) {
+        final boolean releases = group.policy.redeliverMs() > 0;
         position.set(0, 0);
-        while (consumer.pending > 0 && effects.room() >= FIXED_BYTES + PendingEditor.DELETE_BYTES) {
-            final int length = editor.deleteRun(position, consumer.number);
+        while (consumer.pending > 0 && effects.room() >= FIXED_BYTES + PendingEditor.MAX_SET_BYTES) {
+            final int length = releases
+                    ? editor.releaseRun(position, consumer.number, releaseTime(position, nowMs))
+                    : editor.deleteRun(position, consumer.number);
             Invariant.check(
                     length > 0,
                     "a consumer lacks pending messages (consumer, count)",
                     consumer.number,
                     consumer.pending);
             consumer.pending -= length;
-            group.pending -= length;
+            group.pending -= releases ? 0 : length;
         }
         isConsumerActive = consumer.pending > 0;
         if (isConsumerActive) {
@@ -260,9 +282,14 @@ public final class GroupWriter {
 
     // Pending messages.
 
-    /** Whether a message is pending. If so, the next two methods describe it. Needs no reservation. */
+    /** Whether a message is pending. If so, the next three methods describe it. Needs no reservation. */
     public boolean isPending(final StreamId id) {
         return editor.find(id) != PendingEditor.NOBODY;
+    }
+
+    /** A consumer's number, or {@link PendingCursor#RELEASED}. */
+    public long consumerOfPending() {
+        return editor.consumer();
     }
 
     public long deliveredMs() {
@@ -312,19 +339,64 @@ public final class GroupWriter {
 
     /** Makes a message pending for the active consumer, whether or not it was pending. */
     public void assign(final StreamId id, final long timeMs, final long deliveries) {
-        takeFrom(editor.find(id));
-        editor.set(id, consumer.number, timeMs, deliveries);
+        setPending(id, consumer.number, timeMs, deliveries);
         consumer.pending++;
-        group.pending++;
     }
 
     /** Makes a message pending without a consumer. Rising IDs share their place in the order of release, and so their run. */
     public void release(final StreamId id, final long nowMs, final long deliveries) {
-        releaseOrder = Math.max(nowMs << 10, releaseOrder + (id.compare(lastReleased) > 0 ? 0 : 1));
+        setPending(id, PendingCursor.RELEASED, releaseTime(id, nowMs), deliveries);
+    }
+
+    private long releaseTime(final StreamId id, final long nowMs) {
+        final long next = releaseOrder + (id.compare(lastReleased) > 0 ? 0 : 1);
+        final boolean isAhead = (next >> PendingCursor.RELEASE_ORDER_BITS) > nowMs + MAX_RELEASE_AHEAD_MS;
+        releaseOrder = Math.max(nowMs << PendingCursor.RELEASE_ORDER_BITS, isAhead ? 0 : next);
         lastReleased.set(id);
-        takeFrom(editor.find(id));
-        editor.set(id, PendingCursor.RELEASED, Long.MIN_VALUE / 2 + releaseOrder, deliveries);
+        return PendingCursor.FIRST_RELEASE + releaseOrder;
+    }
+
+    /** Like {@link #release}, but the message first waits as long as a delivery that starts now. */
+    public void releaseAfterWait(final StreamId id, final long nowMs, final long deliveries) {
+        setPending(id, PendingCursor.RELEASED, nowMs, deliveries);
+    }
+
+    private void setPending(final StreamId id, final long owner, final long timeMs, final long deliveries) {
+        final long previous = editor.find(id);
+        if (previous == PendingEditor.NOBODY && id.compare(group.countedUpTo) <= 0) {
+            group.countedUpTo.set(id).decrement();
+        }
+        takeFrom(previous);
+        editor.set(id, owner, timeMs, deliveries);
         group.pending++;
+    }
+
+    /** Changes the delivery time of a pending message and the rest of its run. Needs no {@link #store}. */
+    public void setTimeOfRun(final StreamId id, final long timeMs) {
+        editor.changeRun(editor.find(id), timeMs);
+    }
+
+    /** Like {@link #acknowledge}, for a message that has left the stream or is about to. */
+    public void dropRemoved(final StreamId id) {
+        if (isUncountedLoss(id)) {
+            countRemoved(1);
+        }
+        acknowledge(id);
+    }
+
+    /** Whether a pending message that has left the stream must still be counted. */
+    public boolean isUncountedLoss(final StreamId id) {
+        return id.compare(group.countedUpTo) > 0 && !marks.contains(id);
+    }
+
+    public void countRemoved(final long messages) {
+        group.removedPending += messages;
+        if (unreported.size() >= MAX_UNREPORTED) {
+            unreported.clear(); // Deleted groups are never reported.
+        }
+        if (messages > 0) {
+            unreported.add(group.number);
+        }
     }
 
     /** Removes a message that is pending. */

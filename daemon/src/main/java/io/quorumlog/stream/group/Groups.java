@@ -1,8 +1,10 @@
 package io.quorumlog.stream.group;
 
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import io.quorumlog.table.Proposer;
+import io.quorumlog.table.Row;
 import io.quorumlog.table.RowMap;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ public final class Groups {
     private final GroupWriter writer;
     private final GroupKey probe;
     private final DueIndexes due;
+    private final Outages outages = new Outages();
+    private final DeletionMarks marks;
+    private Runnable beforeSearch = () -> {};
     private long wallMs;
 
     public Groups(
@@ -43,7 +48,8 @@ public final class Groups {
         consumer = new ConsumerRow(rows, group);
         pending = new PendingCursor(rows, group);
         due = new DueIndexes(this, log, proposer.staged(), rangeRuns);
-        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due);
+        marks = new DeletionMarks(rows, proposer, stream);
+        writer = new GroupWriter(log, rows, proposer, stream, group, consumer, due, marks);
         probe = new GroupKey(rows);
     }
 
@@ -64,12 +70,34 @@ public final class Groups {
         return isInFuture(sinceMs) ? wallMs : Math.max(0, wallMs - sinceMs);
     }
 
-    boolean isInFuture(final long timeMs) {
+    /** The same for a delivery. Under a policy, one in the future is about to be set to the present. */
+    public long idleMs(final long deliveredMs, final Policy policy) {
+        return deliveredMs > wallMs && !policy.equals(Policy.OFF) ? 0 : idleMs(deliveredMs);
+    }
+
+    public boolean isInFuture(final long timeMs) {
         return timeMs - wallMs > MAX_SKEW_MS;
+    }
+
+    /** Valid only on the leader. */
+    public Outages outages() {
+        return outages;
+    }
+
+    /** Sets what brings the outages up to date. */
+    public void beforeSearch(final Runnable action) {
+        beforeSearch = action;
+    }
+
+    /** The wall clock may be behind the one with which outages and due times were computed. */
+    public void onClockBack() {
+        outages.endAt(wallMs);
+        due.forgetAll();
     }
 
     /** Only on the leader. */
     public DueIndex due(final DueOrder order) {
+        beforeSearch.run();
         return due.of(order);
     }
 
@@ -86,6 +114,11 @@ public final class Groups {
 
     public boolean select(final DirectBuffer name) {
         return select(name, 0, name.capacity());
+    }
+
+    /** Selects the group that another row of the selected stream holds. */
+    public boolean select(final GroupRow other) {
+        return select(other.key.buffer, GroupKey.OF_STREAM, other.key.length - GroupKey.OF_STREAM);
     }
 
     /** The number of groups of all streams. */
@@ -127,8 +160,32 @@ public final class Groups {
             group.streamNumber = stream.number;
             group.key.adopt();
             group.decodeValue();
+            if (group.isFromEarlierVersion) {
+                group.countedUpTo.set(stream.maxDeletedId); // That version did not mark its deletions.
+            }
         }
         return isFound;
+    }
+
+    /** Selects the group in a row of the table, without its stream. Only its pending messages may then be changed. */
+    public void selectRow(final Row found) {
+        writer.reset();
+        group.decode(found);
+    }
+
+    /** Whether deleting a message means that it is done: it is pending in one group only, and with a consumer. Changes the selected group. */
+    public boolean isHeldByOneConsumer(final StreamId id) {
+        int holders = 0;
+        for (boolean has = total() > 0 && first(); has && holders < 2; has = next()) {
+            if (group.pending > 0 && writer.isPending(id)) {
+                holders += writer.consumerOfPending() == PendingCursor.RELEASED ? 2 : 1;
+            }
+        }
+        return holders == 1;
+    }
+
+    public DeletionMarks marks() {
+        return marks;
     }
 
     public GroupRow row() {

@@ -16,6 +16,7 @@ public final class LagRanking {
     private long maxPendingMs;
     private long deadLetters;
     private long removedUnread;
+    private long removedPending;
 
     private static final class Place {
         final byte[] stream = new byte[MessageEntry.MAX_NAME_LENGTH];
@@ -28,6 +29,7 @@ public final class LagRanking {
         long deliveries;
         long deadLetters;
         long removedUnread;
+        long removedPending;
         long rank;
 
         GroupLags.Group toGroup() {
@@ -39,7 +41,8 @@ public final class LagRanking {
                     oldestPendingMs,
                     deliveries,
                     deadLetters,
-                    removedUnread);
+                    removedUnread,
+                    removedPending);
         }
     }
 
@@ -54,6 +57,7 @@ public final class LagRanking {
         maxPendingMs = 0;
         deadLetters = 0;
         removedUnread = 0;
+        removedPending = 0;
     }
 
     /** The earlier group wins a tie, so that the same groups stay listed. */
@@ -64,8 +68,9 @@ public final class LagRanking {
         place.deliveries = group.deliveries;
         place.deadLetters = group.deadLetters;
         place.removedUnread = group.removedUnread(stream, lag);
+        place.removedPending = group.removedPending;
         // A group that has lost messages may have no backlog.
-        place.rank = lag + group.pending + Math.min(1, place.deadLetters + place.removedUnread);
+        place.rank = lag + group.pending + Math.min(1, place.deadLetters + place.removedUnread + place.removedPending);
         while (at > 0 && places[at - 1].rank < place.rank) {
             places[at] = places[at - 1];
             at--;
@@ -83,6 +88,7 @@ public final class LagRanking {
         maxPendingMs = Math.max(maxPendingMs, oldestPendingMs);
         deadLetters += place.deadLetters;
         removedUnread += place.removedUnread;
+        removedPending += place.removedPending;
     }
 
     private int listed() {
@@ -94,7 +100,7 @@ public final class LagRanking {
                 groups,
                 totalLag,
                 totalPending,
-                new GroupLags.Trouble(maxPendingMs, deadLetters, removedUnread),
+                new GroupLags.Trouble(maxPendingMs, deadLetters, removedUnread, removedPending),
                 Arrays.stream(places, 0, listed()).map(Place::toGroup).toList());
     }
 

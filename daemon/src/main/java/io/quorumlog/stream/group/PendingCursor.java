@@ -15,8 +15,13 @@ import java.util.function.LongPredicate;
 public final class PendingCursor {
     public static final long ANY_CONSUMER = 0;
 
-    /** The consumer of messages after XNACK. Their time is negative, and gives the order of release. */
+    /** The consumer of released messages. Their time is negative and gives the order of release, unless they wait for a BACKOFF. */
     public static final long RELEASED = -1;
+
+    /** The order of release is the time, shifted by this to tell the releases of a millisecond apart. */
+    static final int RELEASE_ORDER_BITS = 10;
+
+    static final long FIRST_RELEASE = Long.MIN_VALUE / 2;
 
     public static final LongPredicate ANY_TIME = unused -> true;
 
@@ -118,6 +123,10 @@ public final class PendingCursor {
 
     public static boolean isReleased(final long deliveredMs) {
         return deliveredMs < 0;
+    }
+
+    static long releasedMs(final long deliveredMs) {
+        return (deliveredMs - FIRST_RELEASE) >> RELEASE_ORDER_BITS;
     }
 
     StreamId lastOfRun() {

@@ -131,6 +131,10 @@ final class PendingEditor {
 
     // These concern the message of the last find.
 
+    long consumer() {
+        return held[at + CONSUMER];
+    }
+
     long deliveredMs() {
         return held[at + TIME];
     }
@@ -217,5 +221,25 @@ final class PendingEditor {
             effects.delete(cursor.key);
         }
         return length;
+    }
+
+    /** Like {@link #deleteRun}, but keeps the run without a consumer. */
+    int releaseRun(final StreamId from, final long consumer, final long timeMs) {
+        if (!cursor.seekRun(from, consumer, PendingCursor.ANY_TIME)) {
+            return 0;
+        }
+        find(from.set(cursor.id()));
+        return changeRun(PendingCursor.RELEASED, timeMs);
+    }
+
+    /** Writes the run of the last find with another consumer and time. Returns its length. */
+    int changeRun(final long consumer, final long timeMs) {
+        for (int offset = 0; offset < end; offset += FIELDS) {
+            held[offset + CONSUMER] = consumer;
+            held[offset + TIME] = timeMs;
+        }
+        unwrittenBytes += MAX_SET_BYTES;
+        flush();
+        return end / FIELDS;
     }
 }

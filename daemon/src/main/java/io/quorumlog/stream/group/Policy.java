@@ -16,19 +16,26 @@ public record Policy(long redeliverMs, long backoffMs, long maxDeliveries) {
         return maxDeliveries > 0 && deliveries >= maxDeliveries;
     }
 
-    /** When a delivery times out. A released message has done so. */
-    long timeoutMs(final long deliveredMs, final long deliveries) {
-        if (PendingCursor.isReleased(deliveredMs)) {
-            return deliveredMs;
-        }
+    /** How long a delivery may take, or a failed one waits. */
+    long waitMs(final long deliveries) {
         final long doublings = Math.max(0, Math.min(deliveries - 1, Long.numberOfLeadingZeros(redeliverMs) - 1));
-        return redeliverMs == 0
-                ? NEVER
-                : deliveredMs + Math.min(redeliverMs << doublings, Math.max(redeliverMs, backoffMs));
+        return Math.min(redeliverMs << doublings, Math.max(redeliverMs, backoffMs));
+    }
+
+    /** Whether XREADGROUP gets a pending message once it is due. Without REDELIVER, that is only a requeued one. */
+    boolean redelivers(final long deliveredMs, final long deliveries) {
+        return redeliverMs > 0
+                ? !isExhausted(deliveries) && deliveries != FATAL
+                : deliveries == 0 && PendingCursor.isReleased(deliveredMs);
     }
 
     /** Whether claims and reads of a consumer's history must leave a message to redelivery, which returns a last delivery alone. */
     public boolean reserves(final long deliveries) {
         return redeliverMs > 0 && isExhausted(increment(deliveries));
+    }
+
+    /** Whether a message waits for its next delivery after XNACK FAIL. */
+    public boolean delaysRetry(final long deliveries) {
+        return backoffMs > 0 && !isExhausted(deliveries);
     }
 }
