@@ -113,9 +113,9 @@ final class StreamCliIT {
                 List.of("pending s g", "1000000001000-0\tc\t\\d+\t1\tjob\ta b", "1000000005000-0\tc\t\\d+\t1\tjob\tc"),
                 List.of("pending s g count 1 --json", ".*\"deliveries\":1,\"fields\":\\{\"job\":\"a b\"}}"),
                 List.of("xnack s g fatal ids 1 1000000005000\nrequeue dead", "1", ".*\t1000000005000-0"),
-                // Once the stream has lost a message, a copy is added, which the other group gets too.
+                // Without the original, a copy is added, which the other group gets too.
                 List.of(
-                        "xnack s g fatal ids 1 1000000001000\nxdel s 1000000001000\nrequeue dead\nxlen dead",
+                        "xnack s g fatal ids 1 1000000001000\nxdel s 1000000001000\nrequeue dead --all-groups\nxlen dead",
                         "1",
                         "1",
                         ".*\t\\d{13}-0",
@@ -134,18 +134,30 @@ final class StreamCliIT {
     }
 
     @Test
-    void requeueKeepsADeadLetterWhoseOriginalMayBeTrimmed() throws IOException {
+    void requeueRepairsOneGroupWithoutAffectingAnother() throws IOException {
         cluster.startAll();
         cluster.awaitLevel(6);
         try (RespClient client = cluster.client(1)) {
-            List.of(1, 2).forEach(id -> client.call("XADD", "s", "MAXLEN", 1, id, "f", "v"));
-            client.call("XGROUP", "CREATE", "s", "g", 0);
-            client.call("XGROUP", "POLICY", "s", "g", "REDELIVER", 600_000, "MAXDELIVER", 3, "DEADLETTER", "dead");
-            final Object delivery = client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">");
-            client.call("XNACK", "s", "g", "FATAL", "IDS", 1, 2);
-            ToolRun.client(cluster, "", "requeue", "dead").expect(1, "once it is processed");
-            assertEquals(1L, client.call("XLEN", "dead"));
-            assertEquals(delivery, client.call("XREADGROUP", "GROUP", "g", "c", "STREAMS", "s", ">"));
+            final Object[] readMail = {"XREADGROUP", "GROUP", "mail", "c", "STREAMS", "s", ">"};
+            client.call("XADD", "s", "*", "f", "old");
+            final Object id = client.call("XADD", "s", "MAXLEN", 1, "*", "f", "order");
+            client.call("XGROUP", "CREATE", "s", "billing", "$");
+            client.call("XGROUP", "CREATE", "s", "mail", 0);
+            final Object delivery = client.call(readMail);
+            for (final String redeliver : List.of("", " REDELIVER 600000")) {
+                client.call((Object[]) ("XGROUP POLICY s mail MAXDELIVER 3 DEADLETTER dead" + redeliver).split(" "));
+                client.call("XNACK", "s", "mail", "FATAL", "IDS", 1, id);
+                ToolRun.client(cluster, "", "requeue", "dead").expect(0, "");
+                assertEquals(List.of(1L, 0L), List.of(client.call("XLEN", "s"), client.call("XLEN", "dead")));
+                assertEquals(delivery, client.call(readMail));
+            }
+
+            client.call("XNACK", "s", "mail", "FATAL", "IDS", 1, id);
+            client.call("XTRIM", "s", "MAXLEN", 0);
+            ToolRun.client(cluster, "", "requeue", "dead").expect(1, "All 2 groups of the stream would get that");
+            assertEquals(List.of(0L, 1L), List.of(client.call("XLEN", "s"), client.call("XLEN", "dead")));
+            ToolRun.client(cluster, "", "requeue", "--all-groups", "dead").expect(0, "");
+            assertEquals(List.of(1L, 0L), List.of(client.call("XLEN", "s"), client.call("XLEN", "dead")));
         }
     }
 }

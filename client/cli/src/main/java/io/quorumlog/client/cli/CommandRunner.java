@@ -14,6 +14,7 @@ import io.quorumlog.codec.text.Spelling;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -234,7 +235,8 @@ final class CommandRunner {
                 new StreamCommands(client, printer.as(format(words, 3)))
                         .consumers(payload(words.get(1)), payload(words.get(2)));
             }
-            case "pending", "seek", "requeue" -> groupCommand(withoutFormat(words, 3), printer.as(format(words, 3)));
+            case "pending", "seek" -> groupCommand(withoutFormat(words, 3), printer.as(format(words, 3)));
+            case "requeue" -> groupCommand(withStreamFirst(withoutFormat(words, 3)), printer.as(format(words, 3)));
             case "xrange", "xrevrange", "xtail" ->
                 readStream(withoutFormat(words, 2), printer.as(format(words, 2)), stop);
             case "status" -> {
@@ -333,6 +335,15 @@ final class CommandRunner {
     /** The words of a stream command, in which any argument may be binary. */
     List<byte[]> unescaped(List<byte[]> words) {
         return words.stream().map(this::payload).toList();
+    }
+
+    /** Lets the option of requeue stand before the stream too. */
+    private static List<byte[]> withStreamFirst(List<byte[]> words) {
+        List<byte[]> ordered = new ArrayList<>(words);
+        if (words.size() > 2 && texts(words).get(1).equals(GroupCommands.ALL_GROUPS)) {
+            Collections.swap(ordered, 1, 2);
+        }
+        return ordered;
     }
 
     private void groupCommand(List<byte[]> words, ReplyPrinter printer) {

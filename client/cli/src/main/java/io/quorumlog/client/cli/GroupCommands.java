@@ -14,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /** The commands with which an operator finds and frees a group's stuck messages. */
 @NullMarked
 final class GroupCommands {
+    static final String ALL_GROUPS = "--all-groups";
+
     private static final int PAGE = 1000;
 
     private final QuorumLogClient client;
@@ -56,10 +58,13 @@ final class GroupCommands {
     }
 
     /** Without IDs, it takes all that exist at the start, and reports at the end if it has left any. */
-    void requeue(List<String> ids, ErrorLines errors) {
+    void requeue(List<String> arguments, ErrorLines errors) {
+        boolean mayReachAllGroups = arguments.contains(ALL_GROUPS);
+        List<String> ids =
+                arguments.stream().filter(word -> !word.equals(ALL_GROUPS)).toList();
         StreamActions actions = new StreamActions(client);
         for (MessageId id : ids.stream().map(GroupCommands::id).toList()) {
-            printer.line(id + "\t" + actions.requeue(stream, id));
+            printer.line(id + "\t" + actions.requeue(stream, id, mayReachAllGroups));
         }
         if (!ids.isEmpty()) {
             return;
@@ -71,7 +76,7 @@ final class GroupCommands {
         long[] left = {0};
         letters.forward("-", "+", Long.MAX_VALUE, letter -> {
             try {
-                printer.line(letter.id() + "\t" + actions.requeue(stream, letter));
+                printer.line(letter.id() + "\t" + actions.requeue(stream, letter, mayReachAllGroups));
             } catch (StreamException e) {
                 // Continuing would make the stream forget the idempotent ID that a second run needs.
                 if (String.valueOf(e.getMessage()).startsWith("UNCERTAIN")) {

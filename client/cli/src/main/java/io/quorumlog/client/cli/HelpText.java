@@ -35,7 +35,9 @@ final class HelpText {
             pending STREAM GROUP [count N] [--json]
                                      print pending messages: ID, consumer, idle milliseconds, deliveries, fields
             seek STREAM GROUP FROM   reset a group to an ID, 0, $ (the end), 10m (ago) or 2026-12-24T18:00:00Z
-            requeue STREAM [ID ...]  return these dead letters, or all in STREAM, to their groups
+            requeue STREAM [ID ...] [--all-groups]
+                                     return these dead letters, or all in STREAM, to their groups; with
+                                     --all-groups, also those that only a copy for every group can replace
             xgroup create STREAM GROUP ID [mkstream]
                                      create a group after an ID (0: all messages; $: only new ones)
             xgroup policy STREAM GROUP [redeliver MS [backoff MS]] [maxdeliver N deadletter STREAM] [off]

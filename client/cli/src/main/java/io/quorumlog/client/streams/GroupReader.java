@@ -39,6 +39,10 @@ public final class GroupReader {
     /** A delivery policy. 0 turns a part off. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Policy(long redeliverMs, long backoffMs, long maxDeliveries, byte @Nullable [] deadLetters) {
+        public boolean isOff() {
+            return redeliverMs == 0 && maxDeliveries == 0;
+        }
+
         /** Reads the reply to XINFO CONFIG. A node that does not know that command has no policies. */
         public static Policy of(Reply reply) {
             if (reply instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown")) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The changes that an operator makes, in the CLI or the console. Each throws a {@link StreamException} if it is refused. */
 public final class StreamActions {
@@ -61,16 +62,20 @@ public final class StreamActions {
                                 Arrays.equals(message.fields().get(at + 2 * i), StreamNames.word(ADDED_FIELDS.get(i))));
     }
 
-    public MessageId requeue(byte[] deadLetters, MessageId id) {
+    public MessageId requeue(byte[] deadLetters, MessageId id, boolean mayReachAllGroups) {
         Message letter = new StreamReader(client, deadLetters).message(id);
         if (letter == null) {
             throw new StreamException("there is no message " + id);
         }
-        return requeue(deadLetters, letter);
+        return requeue(deadLetters, letter, mayReachAllGroups);
     }
 
-    /** Returns a dead letter to its group, and only then deletes it. Returns its ID in the original stream. */
-    public MessageId requeue(byte[] deadLetters, Message letter) {
+    /**
+     * Returns a dead letter to its group, and only then deletes it. Returns its ID in the original stream.
+     *
+     * @param mayReachAllGroups whether it may add a copy to a stream that has other groups
+     */
+    public MessageId requeue(byte[] deadLetters, Message letter, boolean mayReachAllGroups) {
         List<byte[]> all = letter.fields();
         int at = all.size() - 2 * ADDED_FIELDS.size();
         MessageId id =
@@ -84,18 +89,24 @@ public final class StreamActions {
         if (groups == null || groups.stream().noneMatch(found -> Arrays.equals(found.name(), group))) {
             throw new StreamException("the group of dead letter " + letter.id() + " no longer exists");
         }
-        // Every group gets a copy, but an old original may be trimmed before it is delivered.
-        boolean prefersOriginal = !id.isTime() || (groups.size() > 1 && keepsAllMessages(stream));
-        if (!prefersOriginal || !redeliver(stream, group, new Message(id, all.subList(0, at)))) {
+        // A copy is the last message that a trim removes, so it is the better choice if no other group gets it.
+        boolean prefersOriginal = !id.isTime() || groups.size() > 1;
+        String obstacle = prefersOriginal ? redeliver(stream, group, new Message(id, all.subList(0, at))) : "";
+        if (obstacle != null) {
             requireTimeIds(stream);
+            if (groups.size() > 1 && !mayReachAllGroups) {
+                throw new StreamException("dead letter " + letter.id() + " can return only as a copy, because "
+                        + obstacle + ". All " + groups.size()
+                        + " groups of the stream would get that; to allow it, use requeue --all-groups");
+            }
             List<Object> add = new ArrayList<>(
                     List.of("XADD", stream, "NOMKSTREAM", "IDMP", "requeue", letter.id() + "/" + id, "*"));
             add.addAll(all.subList(0, at));
             id = StreamReplies.id(change(add.toArray()));
-        } else if (!keepsAllMessages(stream)) {
+        } else if (isVersionWithoutLossCount()) {
             throw new StreamException(
-                    "message " + id + " is offered to its group again, but may be trimmed first; xdel its dead letter "
-                            + letter.id() + " once it is processed");
+                    "message " + id + " is pending in its group again, but version 0.4 would not report it if a trim"
+                            + " removes it first; xdel its dead letter " + letter.id() + " once it is processed");
         }
         try {
             change("XDEL", deadLetters, letter.id());
@@ -106,22 +117,21 @@ public final class StreamActions {
         return id;
     }
 
-    private boolean keepsAllMessages(byte[] stream) {
-        StreamInfo info = new StreamReader(client, stream).info();
-        return info != null
-                && info.length() == info.added()
-                && number(StreamReplies.value(
-                                StreamReplies.array(client.command(words("XINFO", "CONFIG", stream)), 0), "maxage"))
-                        == 0;
+    private boolean isVersionWithoutLossCount() {
+        return client.status().getOrDefault("version", "").startsWith("0.4.");
     }
 
-    private boolean redeliver(byte[] stream, byte[] group, Message original) {
+    /** Makes the original pending in the group again. Returns null, or why it could not. */
+    private @Nullable String redeliver(byte[] stream, byte[] group, Message original) {
+        if (new GroupReader(client, stream).policy(group).isOff()) {
+            return "its group has no policy that would deliver the original";
+        }
         Message stored = new StreamReader(client, stream).message(original.id());
-        return stored != null
+        boolean isPending = stored != null
                 && Arrays.deepEquals(
                         stored.fields().toArray(), original.fields().toArray())
-                && new GroupReader(client, stream).policy(group).redeliverMs() > 0
                 && number(change("XNACK", stream, group, "FAIL", "IDS", 1, original.id(), "RETRYCOUNT", 0, "FORCE"))
                         == 1;
+        return isPending ? null : "the original " + original.id() + " is no longer in the stream";
     }
 }

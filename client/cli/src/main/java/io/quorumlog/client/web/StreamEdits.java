@@ -37,7 +37,7 @@ final class StreamEdits {
                 actions.seek(stream, request.name("group"), request.id("id"));
                 yield "The group is reset.";
             }
-            case "/requeue" -> "Requeued as " + actions.requeue(stream, request.id("id")) + ".";
+            case "/requeue" -> "Requeued as " + actions.requeue(stream, request.id("id"), false) + ".";
             case "/acknowledge" ->
                 ifPending(
                         number(actions.change("XACK", stream, request.name("group"), request.id("id"))),

@@ -92,7 +92,7 @@ export class StreamView {
         const target = {stream: this.#stream, id: message.id};
         return messageRow(message.id, message, ...message.isDeadLetter ? [actionButton({
             verb: 'Requeue', subject: message.id, run: () => this.#source.change('requeue', target),
-            consequence: 'Its group gets it again, and it is deleted here. The stream’s other groups may get it again too.',
+            consequence: 'Its group gets it again, and it is deleted here. No other group gets it.',
         }, () => this.#refresh())] : []);
     }
 }
