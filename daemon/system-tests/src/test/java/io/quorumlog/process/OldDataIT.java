@@ -84,10 +84,16 @@ final class OldDataIT {
                 assertRepliesAsReleased(cluster, archive);
             }
             assertTrue(cluster.append("one more") > 0);
-            assertTrue(cluster.figure(cluster.awaitLeader(), "level") <= Level.STREAMS, "level 6 needs a command");
+            assertTrue(
+                    cluster.figure(cluster.awaitLeader(), "level") <= Math.max(Level.STREAMS, levelOfRelease(archive)),
+                    "a higher level needs a command");
         } finally {
             cluster.close();
         }
+    }
+
+    private static int levelOfRelease(final Path archive) {
+        return archive.getParent().endsWith("c505a60") ? Level.VERSION_0_4 : Level.STREAMS;
     }
 
     /** The released CLI gets the same replies about writers, streams and groups as it got from the released node. */

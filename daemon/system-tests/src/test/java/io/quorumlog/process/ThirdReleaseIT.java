@@ -89,7 +89,7 @@ final class ThirdReleaseIT {
             awaitTailer(tailer);
             cluster.change("LEVEL", Level.VERSION_0_4);
             cluster.awaitLevel(Level.VERSION_0_4);
-            assertStopsAtFormatSix(tailer);
+            assertStopsAtFormat(Level.VERSION_0_4, tailer);
             leadUnderLoad(5);
 
             final List<String> acknowledged = finishLoads();
@@ -101,17 +101,17 @@ final class ThirdReleaseIT {
                             .toList());
         }
         cluster.awaitVoters(1, 4, 5);
-        assertReleasedNodeRefusesDirectory(1);
+        assertReleasedNodeRefusesDirectory(1, Level.VERSION_0_4);
     }
 
     @Test
-    void newClusterStartsAtLevelSix() {
+    void newClusterStartsAtTheNewestLevel() {
         cluster.bootstrap(1);
-        assertEquals(Level.VERSION_0_4, cluster.figure(1, "level"));
+        assertEquals(Level.NEWEST, cluster.figure(1, "level"));
         try (ClientProcess tailer = releasedTailer(1)) {
-            assertStopsAtFormatSix(tailer);
+            assertStopsAtFormat(Level.NEWEST, tailer);
         }
-        assertReleasedNodeRefusesDirectory(1);
+        assertReleasedNodeRefusesDirectory(1, Level.NEWEST);
     }
 
     @Test
@@ -191,18 +191,18 @@ final class ThirdReleaseIT {
         assertEquals(index, cluster.awaitEqualLogs().get(0).index());
     }
 
-    private static void assertStopsAtFormatSix(final ClientProcess tailer) {
+    private static void assertStopsAtFormat(final int format, final ClientProcess tailer) {
         final String errors = tailer.awaitFailure();
-        assertTrue(errors.contains(" 6: it was written by a newer version; upgrade the reader"), errors);
+        assertTrue(errors.contains(" " + format + ": it was written by a newer version; upgrade the reader"), errors);
     }
 
-    private void assertReleasedNodeRefusesDirectory(final int id) {
+    private void assertReleasedNodeRefusesDirectory(final int id, final int format) {
         stop(id);
         cluster.giveVersion(id, RELEASED);
         final NodeProcess refused = cluster.start(id);
         assertEquals(1, refused.awaitExit(), refused::output);
         assertTrue(
-                refused.outputTail(1).endsWith(" 6: it was written by a newer version; run that version"),
+                refused.outputTail(1).endsWith(" " + format + ": it was written by a newer version; run that version"),
                 refused::output);
         start(id, Version.TODAY);
     }
