@@ -605,6 +605,23 @@ tests:
             exp_annotations:
               summary: A group has new dead letters
 
+  - name: MAXAGE removes messages that wait for their retry
+    interval: 1m
+    input_series:
+      - series: quorumlog_group_trimmed_pending_total{job="quorumlog", instance="node1:7500", stream="s", group="g"}
+        values: "0x2 10x20"
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: QuorumlogGroupTrimmedPending
+      - eval_time: 3m
+        alertname: QuorumlogGroupTrimmedPending
+        exp_alerts:
+          - exp_labels: {severity: critical, job: quorumlog, stream: s, group: g}
+            exp_annotations:
+              summary: Messages of stream s were removed before group g acknowledged them
+      - eval_time: 20m
+        alertname: QuorumlogGroupTrimmedPending
+
   - name: dead consumers under a periodic XTRIM
     interval: 1m
     input_series:

@@ -201,6 +201,16 @@ groups:
         annotations:
           summary: "Messages {{ if $labels.group }}of stream {{ $labels.stream }} were removed before group {{ $labels.group }} got them{{ else }}were removed unread{{ end }}"
 
+      - alert: QuorumlogGroupTrimmedPending
+        expr: |
+          max by (job, stream, group) (quorumlog_group_trimmed_pending_total)
+          - min by (job, stream, group) (min_over_time(quorumlog_group_trimmed_pending_total[15m])) > 0
+          or on (job) max by (job) (quorumlog_groups_trimmed_pending) - min by (job) (min_over_time(quorumlog_groups_trimmed_pending[15m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Messages {{ if $labels.group }}of stream {{ $labels.stream }} were removed before group {{ $labels.group }} acknowledged them{{ else }}were removed while they were pending{{ end }}"
+
       - alert: QuorumlogMemberBehind
         # Both indexes come from one scrape of the leader. Scrapes of two nodes are seconds apart, which looks like lag.
         expr: |
