@@ -124,6 +124,7 @@ enum Outcome {
     WATCH_FAILED,
     READ_DEFERRED,
     DEAD_LETTERED,
+    CONSUMER_LEFT,
     ANSWERED_ACROSS_FAILOVER,
     MESSAGE_READ_IN_LOG_ORDER,
     /** A leader that had been cut off with uncommitted changes of streams was made the leader again. */

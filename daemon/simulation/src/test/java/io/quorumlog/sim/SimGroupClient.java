@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.invariant.DeliveryIsAtLeastOnce.RENEWER;
 import static io.quorumlog.sim.invariant.DeliveryIsAtLeastOnce.STREAM;
 
 import io.quorumlog.codec.resp.Reply;
@@ -10,9 +11,13 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Adds messages to a stream, and consumes them in a group. It also acknowledges and claims those of other consumers. */
+/**
+ * Adds messages to a stream, and consumes them in a group. It also acknowledges and claims those of other consumers. Under a policy,
+ * it renews messages, hands them over, and leaves.
+ */
 final class SimGroupClient {
     private static final int PIPELINE = 3;
+    private static final List<String> REDELIVERY = List.of("REDELIVER 10 BACKOFF 20 ", "REDELIVER 10 ", "");
     private static final Pattern ID = Pattern.compile("\\d+-\\d+");
 
     private final Simulation simulation;
@@ -60,6 +65,8 @@ final class SimGroupClient {
             call("XGROUP CREATE " + STREAM + " g 0", reply -> {});
         } else if (WriterPlan.hasPolicies(simulation.seed()) && random.percent(35)) {
             usePolicies(since);
+        } else if (rule.hasPolicy() && random.percent(25)) {
+            renewOrLeave(since);
         } else if (choice < 12) {
             readNew(since, count + (random.percent(50) ? " BLOCK " + random.between(1, 100) : ""));
         } else if (choice < 18) {
@@ -86,7 +93,7 @@ final class SimGroupClient {
         final int choice = random.below(ids.isEmpty() ? 3 : 7);
         if (!rule.hasPolicy()) {
             call(
-                    "XGROUP POLICY " + STREAM + " g REDELIVER 10 BACKOFF 20 MAXDELIVER "
+                    "XGROUP POLICY " + STREAM + " g " + REDELIVERY.get(random.below(REDELIVERY.size())) + "MAXDELIVER "
                             + DeliveryIsAtLeastOnce.MAX_DELIVERIES + " DEADLETTER "
                             + DeliveryIsAtLeastOnce.DEAD_LETTERS,
                     reply -> {});
@@ -107,6 +114,29 @@ final class SimGroupClient {
         }
     }
 
+    private void renewOrLeave(final int since) {
+        final List<String> renewed = rule.pendingOf(RENEWER);
+        final List<String> own = rule.pendingOf(name);
+        if (!renewed.isEmpty() && random.percent(50)) {
+            claim(since, RENEWER, renewed);
+            return;
+        }
+        if (!own.isEmpty() && random.percent(60)) {
+            claim(since, random.percent(70) ? RENEWER : name, own);
+        }
+        if (random.percent(50)) {
+            rule.onLeavingSent(name);
+            call("XGROUP DELCONSUMER " + STREAM + " g " + name, reply -> simulation.reached(Outcome.CONSUMER_LEFT));
+        }
+    }
+
+    private void claim(final int since, final String consumer, final List<String> ids) {
+        final String option = consumer.equals(RENEWER) && random.percent(30) ? " JUSTID" : "";
+        call(
+                "XCLAIM " + STREAM + " g " + consumer + " 0 " + String.join(" ", ids) + option,
+                reply -> onMessages(since, consumer, reply));
+    }
+
     private void readNew(final int since, final String options) {
         call("XREADGROUP GROUP g " + name + options + " STREAMS " + STREAM + " >", reply -> {
             if (reply instanceof Reply.Array) {
@@ -119,9 +149,13 @@ final class SimGroupClient {
     }
 
     private void onMessages(final int since, final Reply reply) {
+        onMessages(since, name, reply);
+    }
+
+    private void onMessages(final int since, final String consumer, final Reply reply) {
         rule.onDelivered(
                 since,
-                name,
+                consumer,
                 ID.matcher(AllIsInLogOrder.text(reply))
                         .results()
                         .map(MatchResult::group)

@@ -16,13 +16,17 @@ import java.util.stream.Stream;
 
 /**
  * With the committed log as the witness: a message that a group has passed is pending until it is acknowledged, removed on purpose or dead-lettered once,
- * an acknowledged one is never pending again, and each reply fits a state that was current during its request.
+ * an acknowledged one is never pending again, and each reply fits a state that was current during its request. Under a policy, no message
+ * exceeds its deliveries, and a renewal is none. A pending message that is trimmed is counted.
  */
 public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
     public static final String STREAM = "jobs";
     public static final String DEAD_LETTERS = "dead";
     public static final int MAX_DELIVERIES = 2;
     public static final int MAX_AGE_MS = 400;
+
+    /** A consumer that only sends XCLAIM with an idle time of 0. */
+    public static final String RENEWER = "renewer";
 
     private record State(ObservedGroup group, List<Message> messages) {
         boolean isPending(final String id) {
@@ -40,6 +44,12 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
 
     private final Set<String> deleted = new HashSet<>();
     private final Set<String> fatal = new HashSet<>();
+
+    /** The consumers that a client has sent in XGROUP DELCONSUMER. */
+    private final Set<String> leaving = new HashSet<>();
+
+    /** The group's pending IDs that were dropped without a reason other than that their message was removed. */
+    private int dropped;
 
     /** The IDs that the current batch has added to the dead-letter stream. */
     private final Set<String> dead = new HashSet<>();
@@ -83,6 +93,16 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
 
     public void onFatalSent(final List<String> ids) {
         fatal.addAll(ids);
+    }
+
+    public void onLeavingSent(final String consumer) {
+        leaving.add(consumer);
+    }
+
+    public List<String> pendingOf(final String consumer) {
+        return pending().stream()
+                .filter(id -> consumer.equals(current().group().pending().get(id)))
+                .toList();
     }
 
     public void onNoAckSent() {
@@ -140,7 +160,11 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
                 streams.stream(streams.now(), STREAM).messages());
         states.add(after);
         final String fault = Stream.of(
-                        fault(before, after), deadLetterFault(before, after), removalFault(after, entry.timestampMs()))
+                        fault(before, after),
+                        deadLetterFault(before, after),
+                        countFault(before, after),
+                        lossFault(before, after),
+                        removalFault(after, entry.timestampMs()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -159,6 +183,43 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
                 .map(id -> id + " is dead-lettered too early, or not acknowledged in the same step")
                 .findFirst()
                 .orElse(null);
+    }
+
+    private static String countFault(final State before, final State after) {
+        for (final String id :
+                before.group().hasPolicy() ? before.group().pending().keySet() : Set.<String>of()) {
+            final long count = after.group().deliveries().getOrDefault(id, 0L);
+            if (count <= before.group().deliveries().get(id) || count == Long.MAX_VALUE) {
+                continue;
+            }
+            if (count > MAX_DELIVERIES) {
+                return id + " exceeds MAXDELIVER";
+            }
+            if (RENEWER.equals(before.group().pending().get(id))
+                    && RENEWER.equals(after.group().pending().get(id))) {
+                return "the renewal of " + id + " counts as a delivery";
+            }
+        }
+        return null;
+    }
+
+    private String lossFault(final State before, final State after) {
+        if (after.group().number() != before.group().number()) {
+            dropped = 0;
+            return null;
+        }
+        dropped += (int) before.group().pending().keySet().stream()
+                .filter(id -> !after.isPending(id) && !mayEnd(id, before))
+                .count();
+        return dropped > after.group().removedPending() ? "a removed pending message leaves no trace" : null;
+    }
+
+    /** Whether a message may stop being pending although it is still in the stream. */
+    private boolean mayEnd(final String id, final State before) {
+        return dead.contains(id)
+                || acknowledged.contains(id)
+                || (before.group().redeliverMs() == 0
+                        && leaving.contains(before.group().pending().get(id)));
     }
 
     /** The previous state of the stream already shows the batch's MAXLEN. */
@@ -196,8 +257,7 @@ public final class DeliveryIsAtLeastOnce extends SimulationInvariant {
             final boolean wasPending = before.isPending(message.id());
             final boolean isPending = after.isPending(message.id());
             if (!isPending
-                    && ((isNew && isPassed && --untracked < 0)
-                            || (wasPending && !dead.contains(message.id()) && !acknowledged.contains(message.id())))) {
+                    && ((isNew && isPassed && --untracked < 0) || (wasPending && !mayEnd(message.id(), before)))) {
                 return message.id() + " is neither pending nor acknowledged";
             }
             if (isPending && !wasPending && !isNew) {

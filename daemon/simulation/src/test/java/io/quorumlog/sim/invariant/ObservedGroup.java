@@ -23,7 +23,9 @@ record ObservedGroup(
         SortedMap<String, String> pending,
         Map<String, Long> counts,
         Map<String, Long> deliveries,
-        boolean hasPolicy) {
+        long redeliverMs,
+        long maxDeliveries,
+        long removedPending) {
     static final String RELEASED = "";
     static final String TOTAL = "*";
 
@@ -36,13 +38,17 @@ record ObservedGroup(
         final Map<String, Long> counts = new HashMap<>();
         final Map<Long, String> names = new HashMap<>(Map.of(-1L, RELEASED));
         final Map<String, Long> deliveries = new HashMap<>();
-        boolean hasPolicy = false;
+        long redeliverMs = 0;
+        long maxDeliveries = 0;
+        long removedPending = 0;
         for (final Map.Entry<byte[], byte[]> row : rows.entrySet()) {
             final byte[] key = row.getKey();
             final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(LITTLE_ENDIAN);
             if (key[0] == 'g') {
                 number = value.getLong();
-                hasPolicy = value.capacity() > 9 * Long.BYTES;
+                redeliverMs = optional(value, 10);
+                maxDeliveries = optional(value, 12);
+                removedPending = optional(value, 13);
                 lastId = value.getLong() + "-" + value.getLong();
                 counts.put(TOTAL, value.getLong(4 * Long.BYTES));
             } else if (key[0] == 'G' && key[KIND_IN_KEY] == 'n') {
@@ -56,7 +62,16 @@ record ObservedGroup(
             }
         }
         counts.values().removeIf(count -> count == 0);
-        return new ObservedGroup(number, lastId, pending, counts, deliveries, hasPolicy);
+        return new ObservedGroup(
+                number, lastId, pending, counts, deliveries, redeliverMs, maxDeliveries, removedPending);
+    }
+
+    boolean hasPolicy() {
+        return redeliverMs + maxDeliveries > 0;
+    }
+
+    private static long optional(final ByteBuffer value, final int field) {
+        return field * Long.BYTES < value.capacity() ? value.getLong(field * Long.BYTES) : 0;
     }
 
     private static void addRun(
