@@ -36,9 +36,9 @@ import io.quorumlog.stream.DeliveryTimeWriter;
 import io.quorumlog.stream.GroupPruner;
 import io.quorumlog.stream.IdmpSweeper;
 import io.quorumlog.stream.LagCollector;
+import io.quorumlog.stream.LossWarnings;
 import io.quorumlog.stream.OutageTracker;
 import io.quorumlog.stream.PolicySweeper;
-import io.quorumlog.stream.RemovedPendingCounter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.LogSamples;
@@ -243,7 +243,7 @@ public final class Replica implements ReplicaPort {
         proposer.onReplies((replies, index) ->
                 forwarding.origin.onReplies(index, replies.buffer(), Long.BYTES, replies.length() - Long.BYTES));
         final LagCollector lags = new LagCollector(
-                raft, log, table.rows(), streams, new RemovedPendingCounter(streams, surroundings::onGroupWarning));
+                raft, log, table.rows(), streams, new LossWarnings(streams, surroundings::onGroupWarning));
         measures = new ReplicaMetrics(config, raft, lags);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
         final Function<BackgroundTask, ReadingTask> reading =

@@ -71,13 +71,13 @@ public final class DeletionMarkSweeper implements BackgroundTask {
         id.set(
                 scan.key().getLong(DeletionMarks.ID_OFFSET, ByteOrder.BIG_ENDIAN),
                 scan.key().getLong(DeletionMarks.ID_OFFSET + Long.BYTES, ByteOrder.BIG_ENDIAN));
-        for (boolean has = group.key.begin(GroupKey.GROUP, group.streamNumber).findFrom();
-                has;
-                has = group.key.next()) {
+        final boolean isShared =
+                group.key.begin(GroupKey.GROUP, group.streamNumber).findFrom() && group.key.next();
+        for (boolean has = group.key.findFrom(); has; has = group.key.next()) {
             rowsLeft--;
             group.decodeValue();
             if (group.pending() > 0
-                    && id.compare(group.countedUpTo) > 0
+                    && (isShared || !group.hasStartedCounting() || id.compare(group.countedUpTo) > 0)
                     && pending.seek(id, PendingCursor.ANY_CONSUMER, PendingCursor.ANY_TIME)
                     && pending.id().compare(id) == 0) {
                 return true;

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a leader measure the lag of all groups for its metrics, in slices with pauses between them. It takes each group to the
- * {@link RemovedPendingCounter} first. It never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown or messages are pending.
+ * {@link TrimmedPending} first. It never wakes the event loop: heartbeats do that often enough. A pass runs only if there are groups and the log has grown or messages are pending.
  */
 public final class LagCollector implements BackgroundTask {
     private static final int ROWS_PER_SLICE = 512;
+    private static final int ROWS_PER_COUNT = 32;
     private static final long SLICE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** After a slice that used up the iteration's reads, so that a slow disk stays free for clients. */
@@ -35,7 +36,7 @@ public final class LagCollector implements BackgroundTask {
     private final ReplicaLog log;
 
     private final Streams streams;
-    private final RemovedPendingCounter removed;
+    private final LossWarnings losses;
     private final TableScan scan;
     private final PendingCursor pending;
 
@@ -63,8 +64,8 @@ public final class LagCollector implements BackgroundTask {
             final ReplicaLog log,
             final RowMap rows,
             final Streams streams,
-            final RemovedPendingCounter removed) {
-        this.removed = removed;
+            final LossWarnings losses) {
+        this.losses = losses;
         this.raft = raft;
         this.log = log;
         scan = new TableScan(rows, StreamRow.TYPE);
@@ -166,9 +167,17 @@ public final class LagCollector implements BackgroundTask {
             group.key.adopt();
             group.decodeValue();
             repeatsGroup = true;
-            if (!removed.visit(group, sliceNs)) {
-                return false;
+            if (group.pending > 0
+                    && streams.groups().select(group)
+                    && streams.trimmedPending().count()) {
+                streams.writer().endBatch();
+                if (streams.trimmedPending().hasUncounted()) {
+                    return false;
+                }
+                group.removedPending = streams.groups().row().removedPending;
+                rowsLeft -= ROWS_PER_COUNT;
             }
+            losses.check(group, sliceNs);
             current.add(streams.row(), group, group.lag(streams.tree()), oldestPendingMs());
             repeatsGroup = false;
             if (--rowsLeft <= 0 || !streams.work().mayRead()) {

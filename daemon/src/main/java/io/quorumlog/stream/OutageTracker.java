@@ -83,18 +83,24 @@ public final class OutageTracker {
     }
 
     private void lead(final long nowMs) {
+        // Under backpressure, Raft may accept changes only in the middle of an iteration.
+        final boolean serves =
+                (raft.acceptsProposals() || seenVersion != table.rows().version()) && hasDiskSpace.getAsBoolean();
+        seenVersion = table.rows().version();
         if (nowMs < servedUntilMs - maxGapMs) {
             groups.onClockBack();
             servedUntilMs = nowMs;
             writer.request(true);
         } else if (nowMs > servedUntilMs + maxGapMs && groups.total() > 0) {
             groups.outages().add(servedUntilMs, nowMs);
-            writer.request(false);
+            if (serves) {
+                writer.request(false); // Not before the outage has ended, or it would fill a disk that is low.
+            }
         }
-        // Under backpressure, Raft may accept changes only in the middle of an iteration.
-        if ((raft.acceptsProposals() || seenVersion != table.rows().version()) && hasDiskSpace.getAsBoolean()) {
-            servedUntilMs = nowMs;
+        servedUntilMs = serves ? nowMs : servedUntilMs;
+        if (groups.writer().hasEnabledPolicy) {
+            groups.writer().hasEnabledPolicy = false;
+            writer.request(true);
         }
-        seenVersion = table.rows().version();
     }
 }

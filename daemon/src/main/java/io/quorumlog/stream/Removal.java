@@ -42,7 +42,7 @@ public final class Removal {
     private final Map<UnsafeBuffer, IdList> acknowledged = new LinkedHashMap<>();
     private final IdList inner = new IdList();
 
-    /** The messages that their consumer deletes. */
+    /** The messages that get one of the {@link DeletionMarks}. */
     private final IdList finished = new IdList();
 
     private final StreamId maxDeleted = new StreamId();
@@ -92,7 +92,7 @@ public final class Removal {
                 && mode != Mode.ACKED
                 && rank >= tree.first() + oldest
                 && streams.hasRoom(false)
-                && groups.isHeldByOneConsumer(id)) {
+                && groups.needsMark(id)) {
             finished.add(id);
             pendingBytes += DeletionMarks.EFFECT_BYTES;
         }

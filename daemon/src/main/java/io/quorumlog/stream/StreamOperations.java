@@ -124,7 +124,7 @@ public final class StreamOperations {
             return NOT_ACCEPTED;
         }
         for (int i = 0; i < live.size(); i++) {
-            if (streams.hasRoom(false) && groups.isHeldByOneConsumer(live.get(i))) {
+            if (streams.hasRoom(false) && groups.needsMark(live.get(i))) {
                 groups.marks().put(live.get(i));
             }
             writer.remove(streams.tree().rankFrom(live.get(i)), live.get(i));

@@ -40,6 +40,7 @@ public final class Streams {
     private final Watches watches;
     private final IdmpRows idmp;
     private final PolicyRows policies;
+    private final TrimmedPending trimmedPending;
     private final Row row = new Row();
 
     /** The table's version if the selected stream was stored by the last request, and so equals its row. */
@@ -75,6 +76,7 @@ public final class Streams {
                 log, proposer, stream, index, groups.writer(), watches, idmp, table.memory(), maxEntryBytes);
         tree = new StreamTree(reader);
         operations = new StreamOperations(this);
+        trimmedPending = new TrimmedPending(this);
     }
 
     /**
@@ -239,6 +241,10 @@ public final class Streams {
 
     public StreamOperations operations() {
         return operations;
+    }
+
+    public TrimmedPending trimmedPending() {
+        return trimmedPending;
     }
 
     public Groups groups() {

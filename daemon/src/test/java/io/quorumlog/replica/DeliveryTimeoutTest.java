@@ -19,6 +19,8 @@ final class DeliveryTimeoutTest {
         "XGROUP CREATE s g 0 MKSTREAM", "XADD s 1 f v", "XGROUP POLICY s g REDELIVER 5000", READ
     };
 
+    private static final long LOW_DISK_BYTES = 20 << 20;
+
     private final SingleMember member = new SingleMember(8 << 20, TableLimits.DEFAULT.withStreams(64 << 20, 4, 4));
 
     private int secondsUntilRedelivery() {
@@ -111,6 +113,31 @@ final class DeliveryTimeoutTest {
         member.stall(6000);
         member.restart();
         assertBetween(3, secondsUntilRedelivery(), 5);
+    }
+
+    @Test
+    void policyThatIsSetAfterTheClockWentBackRedelivers() {
+        member.ask(START);
+        member.ask("XGROUP POLICY s g OFF");
+        member.clockJumpMs = -86_400_000;
+        member.idle(1);
+        member.ask("XGROUP POLICY s g REDELIVER 5000");
+        assertEquals(5, secondsUntilRedelivery());
+    }
+
+    @Test
+    void lowDiskDoesNotCountAndIsNotFilledFurther() {
+        member.ask(START);
+        member.idle(2);
+        final long freeBytes = member.disk.free;
+        member.disk.free = LOW_DISK_BYTES;
+        member.idle(1);
+        member.assertError("OOM", "XACK s g 1");
+        final long lastIndex = member.log.lastIndex();
+        member.idle(20);
+        assertBetween(0, member.log.lastIndex() - lastIndex, 5);
+        member.disk.free = freeBytes;
+        assertBetween(2, secondsUntilRedelivery(), 4);
     }
 
     @Test

@@ -61,6 +61,7 @@ final class RemovedPendingTest {
         "XTRIM s MAXLEN 2|XCLAIM s g d 0 2, 3",
         "XTRIM s MAXLEN 2|XGROUP POLICY s g REDELIVER 1|" + READ + ", 3",
         "XTRIM s MAXLEN 2|XGROUP POLICY s g REDELIVER 1 MAXDELIVER 1 DEADLETTER dead, 3",
+        "XTRIM s MAXLEN 2|XREADGROUP GROUP g c STREAMS s 0|XACK s g 1 2 3, 3",
         "XACK s g 1 2|XTRIM s MAXLEN 2, 1",
         "XDEL s 2 4|XTRIM s MAXLEN 0, 3",
         "XACK s g 5|XDEL s 5|XTRIM s MAXLEN 0, 4",
@@ -68,7 +69,7 @@ final class RemovedPendingTest {
         "XACK s g 1 2 3|XNACK s g FAIL IDS 1 2 RETRYCOUNT 0 FORCE|XTRIM s MAXLEN 2, 1",
         "XGROUP CREATE s h 0|XREADGROUP GROUP h c COUNT 1 STREAMS s >|XACKDEL s h IDS 1 1, 1",
         "XGROUP CREATE s h 0|XREADGROUP GROUP h c COUNT 1 STREAMS s >|XACKDEL s h DELREF IDS 1 1, 1",
-        "XGROUP CREATE s h 0|XREADGROUP GROUP h c COUNT 1 STREAMS s >|XDEL s 1|XACK s h 1, 1"
+        "XGROUP CREATE s h 0|XDEL s 1 3|XACK s g 1 3, 0"
     })
     void eachRemovedMessageIsCountedOnce(final String requests, final long expected) {
         deliver(5);
@@ -92,6 +93,18 @@ final class RemovedPendingTest {
         member.ask("XGROUP POLICY s g REDELIVER 1", READ, READ);
         assertEquals(0, counted());
         assertEquals(List.of(), member.notices);
+        assertEquals(0, member.replica.table().rows().count(DeletionMarks.TYPE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"XDEL s 1 3", "XDELEX s IDS 2 1 3"})
+    void deletionByAnotherGroupIsCountedOnceTheDeliveryTimesOut(final String deletion) {
+        deliver(5);
+        member.ask(
+                "XGROUP CREATE s billing 0", "XREADGROUP GROUP billing c STREAMS s >", "XACK s billing 1 3", deletion);
+        assertEquals(0, counted());
+        member.ask("XGROUP POLICY s g REDELIVER 1000", READ);
+        assertEquals(2, counted());
         assertEquals(0, member.replica.table().rows().count(DeletionMarks.TYPE));
     }
 

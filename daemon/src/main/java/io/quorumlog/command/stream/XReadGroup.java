@@ -435,6 +435,11 @@ public final class XReadGroup extends StreamsRead {
 
     /** If the table is full, the messages are listed without counting the delivery, so that they can be acknowledged. */
     private Outcome listPart(final ReplyPlan messages) {
+        // The consumer gets null for a trimmed message, and will acknowledge it.
+        if (streams.hasRoom(false) && streams.trimmedPending().count()) {
+            changes++;
+            return Outcome.YIELD;
+        }
         final boolean isSeenDue = selectConsumer();
         isUncounted |= !streams.hasRoom(false);
         final IdList exhausted = new IdList();

@@ -7,7 +7,7 @@ import io.quorumlog.table.Proposer;
 import io.quorumlog.table.RowMap;
 
 /**
- * Marks the pending messages of the selected stream that their consumer has deleted, so that they do not count as lost:
+ * Tells the messages of the selected stream that were deleted by their ID, as a consumer does when it is done, from trimmed ones:
  * {@code 'x' | stream number (8) | ID (16)}, without a value. Earlier versions ignore these rows.
  */
 public final class DeletionMarks {
@@ -27,7 +27,7 @@ public final class DeletionMarks {
         key = new GroupKey(rows);
     }
 
-    boolean contains(final StreamId id) {
+    public boolean contains(final StreamId id) {
         return rows.count(TYPE) > 0 && key(id).find();
     }
 

@@ -52,8 +52,6 @@ public final class GroupRow {
     /** Whether the last redelivery left no room for new messages, which therefore come first now. */
     public boolean prefersNew;
 
-    boolean isFromEarlierVersion;
-
     public final GroupKey key;
     public long streamNumber;
 
@@ -109,7 +107,14 @@ public final class GroupRow {
         removedPending = optional(13);
         countedUpTo.set(optional(14), optional(15));
         prefersNew = optional(16) != 0;
-        isFromEarlierVersion = key.row.valueLength() < VALUE_LENGTH && key.row.valueLength() != SHORT_LENGTH;
+        if (pending > 0 && key.row.valueLength() < VALUE_LENGTH && key.row.valueLength() != SHORT_LENGTH) {
+            countedUpTo.set(StreamId.MAX, StreamId.MAX);
+        }
+    }
+
+    /** False until the leader has examined pending messages that an earlier version has left, which did not mark its deletions. */
+    public boolean hasStartedCounting() {
+        return countedUpTo.compare(StreamId.MAX, StreamId.MAX) != 0;
     }
 
     void decode(final Row found) {

@@ -61,6 +61,9 @@ public final class GroupWriter {
     /** The numbers of the groups whose count of removed pending messages has risen since it was logged. */
     public final LongHashSet unreported = new LongHashSet();
 
+    /** Whether a group with pending messages has got a policy, since the leader last checked their delivery times. */
+    public boolean hasEnabledPolicy;
+
     private long releaseOrder;
     private boolean isConsumerActive;
     private long numberedIndex;
@@ -188,6 +191,7 @@ public final class GroupWriter {
     }
 
     public void setPolicy(final Policy policy, final byte[] deadLetterStream) {
+        hasEnabledPolicy |= group.pending > 0 && group.policy.equals(Policy.OFF);
         group.policy = policy;
         due.forget();
         key.begin(group, GroupKey.DEAD_LETTER).buffer.putBytes(key.length, deadLetterStream);
@@ -363,7 +367,7 @@ public final class GroupWriter {
 
     private void setPending(final StreamId id, final long owner, final long timeMs, final long deliveries) {
         final long previous = editor.find(id);
-        if (previous == PendingEditor.NOBODY && id.compare(group.countedUpTo) <= 0) {
+        if (previous == PendingEditor.NOBODY && id.compare(group.countedUpTo) <= 0 && group.hasStartedCounting()) {
             group.countedUpTo.set(id).decrement();
         }
         takeFrom(previous);
@@ -376,17 +380,20 @@ public final class GroupWriter {
         editor.changeRun(editor.find(id), timeMs);
     }
 
-    /** Like {@link #acknowledge}, for a message that has left the stream or is about to. */
+    /**
+     * Like {@link #acknowledge}, for a message that has left the stream or is about to. If the stream has several groups, a consumer of
+     * another one may have deleted it.
+     */
     public void dropRemoved(final StreamId id) {
-        if (isUncountedLoss(id)) {
+        if (marks.contains(id) ? hasSeveralGroups() : id.compare(group.countedUpTo) > 0) {
             countRemoved(1);
         }
         acknowledge(id);
     }
 
-    /** Whether a pending message that has left the stream must still be counted. */
-    public boolean isUncountedLoss(final StreamId id) {
-        return id.compare(group.countedUpTo) > 0 && !marks.contains(id);
+    /** Of the selected stream. */
+    boolean hasSeveralGroups() {
+        return key.begin(GroupKey.GROUP, stream.number).findFrom() && key.next();
     }
 
     public void countRemoved(final long messages) {

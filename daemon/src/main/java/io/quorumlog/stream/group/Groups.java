@@ -160,9 +160,6 @@ public final class Groups {
             group.streamNumber = stream.number;
             group.key.adopt();
             group.decodeValue();
-            if (group.isFromEarlierVersion) {
-                group.countedUpTo.set(stream.maxDeletedId); // That version did not mark its deletions.
-            }
         }
         return isFound;
     }
@@ -173,15 +170,13 @@ public final class Groups {
         group.decode(found);
     }
 
-    /** Whether deleting a message means that it is done: it is pending in one group only, and with a consumer. Changes the selected group. */
-    public boolean isHeldByOneConsumer(final StreamId id) {
-        int holders = 0;
-        for (boolean has = total() > 0 && first(); has && holders < 2; has = next()) {
-            if (group.pending > 0 && writer.isPending(id)) {
-                holders += writer.consumerOfPending() == PendingCursor.RELEASED ? 2 : 1;
-            }
-        }
-        return holders == 1;
+    /** Whether a message that is deleted by its ID needs one of the {@link DeletionMarks}. Changes the selected group. */
+    public boolean needsMark(final StreamId id) {
+        // Searching many groups for each ID would stall the event loop.
+        return total() > 0
+                && first()
+                && (writer.hasSeveralGroups()
+                        || (writer.isPending(id) && writer.consumerOfPending() != PendingCursor.RELEASED));
     }
 
     public DeletionMarks marks() {

@@ -67,11 +67,11 @@ final class FourthReleaseIT {
         run(1, "XGROUP CREATE s g 0 MKSTREAM", "XGROUP POLICY s g REDELIVER 600000 MAXDELIVER 2 DEADLETTER dead");
         run(2, "COMPACTION on");
         IntStream.rangeClosed(1, 5).forEach(id -> run(1, "XADD s " + id + " f v", READ));
-        run(1, "XDEL s 1");
+        run(1, "XDEL s 1", "XADD s 6 f v", "XDEL s 6");
 
         restart(1, Version.TODAY);
         cluster.lead(1);
-        run(2, READ, "XCLAIM s g c 0 3", "XDEL s 4", "XTRIM s MINID 3", "XGROUP DELCONSUMER s g c");
+        run(2, "XREADGROUP GROUP g c STREAMS s 5", "XDEL s 4", "XTRIM s MINID 3", "XGROUP DELCONSUMER s g c");
         run(2, "XAUTOCLAIM s g c 0 0 COUNT 2 JUSTID");
         untilTrue(
                 "the trimmed message to be reported",
