@@ -31,15 +31,23 @@ ssize_t pread64(int descriptor, void *target, size_t length, off64_t offset) {
     return ((__typeof__(&pread64))dlsym(RTLD_NEXT, "pread64"))(descriptor, target, length, offset);
 }
 
-/* With $HIDDEN_CACHE, nothing ever appears to be cached, as on ZFS. */
+/* With $HIDDEN_CACHE, nothing ever appears to be cached, as on ZFS, or with the value "gvisor", everything. */
+static int is_gvisor(void) {
+    return getenv("HIDDEN_CACHE") && strcmp(getenv("HIDDEN_CACHE"), "gvisor") == 0;
+}
+
 int mincore(void *address, size_t length, unsigned char *pages) {
+    if (is_gvisor()) {
+        memset(pages, 1, (length + getpagesize() - 1) / getpagesize());
+        return 0;
+    }
     return getenv("HIDDEN_CACHE") ? -1 : ((__typeof__(&mincore))dlsym(RTLD_NEXT, "mincore"))(address, length, pages);
 }
 
 ssize_t preadv2(int descriptor, const struct iovec *vector, int count, off_t offset, int flags) {
     if (is_slow(descriptor)) {
         if (!(flags & RWF_NOWAIT)) abort();
-        errno = EAGAIN;
+        errno = is_gvisor() ? EOPNOTSUPP : EAGAIN;
         return -1;
     }
     return ((__typeof__(&preadv2))dlsym(RTLD_NEXT, "preadv2"))(descriptor, vector, count, offset, flags);

@@ -2,15 +2,14 @@ package io.quorumlog.store;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.log.format.DiskReads;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.log.format.StorageException;
+import io.quorumlog.platform.MemoryLimit;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.store.os.IoErrors;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -25,8 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Event-loop thread only, except for {@link #write}, {@link #writtenPosition} and {@link #prepare}.
  */
 public final class ChronicleRecordStream implements RecordStream, DiskSpace, AutoCloseable {
-    private static final long MEMORY_BYTES =
-            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    private static final long MEMORY_BYTES = MemoryLimit.bytes();
     private static final long LARGE_MEMORY_BYTES = 1L << 30;
 
     private final Path directory;

@@ -1,9 +1,9 @@
 package io.quorumlog.net.io;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import io.quorumlog.codec.server.RequestParser;
+import io.quorumlog.platform.MemoryLimit;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
@@ -180,8 +180,7 @@ public record NetMemory(
     }
 
     private static long memoryBytes(final boolean usesTls) {
-        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize()
-                - (usesTls ? TLS_BYTES : 0);
+        return MemoryLimit.bytes() - (usesTls ? TLS_BYTES : 0);
     }
 
     static long allowedBytes(final long configuredBytes, final long memoryBytes, final long heapBytes) {

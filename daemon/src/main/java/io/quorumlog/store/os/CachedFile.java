@@ -10,6 +10,8 @@ public final class CachedFile implements AutoCloseable {
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
     private static final int PROBED_PAGES = 256;
 
+    private static final boolean IS_CACHE_VISIBLE = LibC.IS_LINUX && isMincoreTrue();
+
     private final int descriptor;
     private final long mappedBytes;
     /** Only for mincore, so it takes no memory. Even RWF_NOWAIT starts a missing read, and may wait for the file's extents. */
@@ -23,9 +25,22 @@ public final class CachedFile implements AutoCloseable {
     public CachedFile(final Path path, final long maxBytes) {
         mappedBytes = maxBytes;
         descriptor = LibC.IS_LINUX ? LibC.open(path, LibC.O_RDONLY) : -1;
-        mapping = descriptor < 0 ? -1 : LibC.mmap(descriptor, maxBytes);
+        mapping = descriptor < 0 || !IS_CACHE_VISIBLE ? -1 : LibC.mmap(descriptor, maxBytes);
 
         LibC.posixFadvise(descriptor, 0, 0, LibC.POSIX_FADV_RANDOM);
+    }
+
+    /** Under gVisor, mincore reports every page as resident, even one that was never used. */
+    private static boolean isMincoreTrue() {
+        final long page = LibC.mmapUntouched(LibC.pageBytes());
+        if (page == -1) {
+            return false;
+        }
+        final long result = MEMORY.allocateMemory(1, true);
+        final boolean isTrue = LibC.mincore(page, LibC.pageBytes(), result) && (MEMORY.getByte(result) & 1) == 0;
+        MEMORY.freeMemory(result);
+        LibC.munmap(page, LibC.pageBytes());
+        return isTrue;
     }
 
     /** Returns how many bytes it has read. */

@@ -35,6 +35,7 @@ public final class LibC {
     private static final int MS_SYNC = 4;
     private static final int PROT_READ = 1;
     private static final int MAP_SHARED = 1;
+    private static final int MAP_PRIVATE_ANONYMOUS = 0x22;
     private static final int RWF_NOWAIT = 8;
     static final int EAGAIN = 11;
     private static final int SYNC_FILE_RANGE_WRITE_AND_WAIT = 7;
@@ -184,6 +185,11 @@ public final class LibC {
     /** Maps a file for reading. Returns the address, or -1. */
     static long mmap(final int descriptor, final long length) {
         return Functions.MMAP.call(0, length, PROT_READ, MAP_SHARED, descriptor, 0);
+    }
+
+    /** Maps memory that is not in RAM until it is read. Only on Linux. Returns -1 if that fails. */
+    static long mmapUntouched(final long length) {
+        return Functions.MMAP.call(0, length, PROT_READ, MAP_PRIVATE_ANONYMOUS, -1, 0);
     }
 
     static void munmap(final long address, final long length) {

@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With every read of a log file delayed by 50 ms, only reader threads read them. */
 @Tag("slow")
@@ -71,12 +73,13 @@ final class SlowReadsIT {
         }
     }
 
-    @Test
-    void searchOverLargeEntriesEndsWhereThePageCacheIsHidden() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"zfs", "gvisor"})
+    void searchOverLargeEntriesEndsWhereThePageCacheIsHidden(final String platform) throws IOException {
         final Path readers = cluster.directory().resolve("readers");
         final Map<String, String> environment =
                 new HashMap<>(PreloadedLibrary.build("slow-reads", cluster.directory()));
-        environment.putAll(Map.of("SLOW_READS", readers.toString(), "HIDDEN_CACHE", "yes"));
+        environment.putAll(Map.of("SLOW_READS", readers.toString(), "HIDDEN_CACHE", platform));
         IntStream.rangeClosed(1, 3).forEach(id -> cluster.start(id, environment));
         try (RespClient client = cluster.client(cluster.awaitAllCount())) {
             for (int i = 0; i < 100; i++) {
