@@ -211,6 +211,10 @@ public final class NetLimits {
     public static final long FIRST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Maximum backoff, kept short so that a peer is reconnected soon after it returns. */
     public static final long LONGEST_REDIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long after the loss of a connection the attempts follow each other quickly, because requests still wait for it. */
+    public static final long QUICK_REDIAL_WINDOW_NS = TimeUnit.SECONDS.toNanos(5);
+    /** Meanwhile, the time between attempts, unless connecting took over half of that. TCP repeats a lost SYN only after a second. */
+    public static final long QUICK_REDIAL_NS = TimeUnit.MILLISECONDS.toNanos(150);
     /** The backoff is reset after a connection that lasted this long. */
     public static final long PROVEN_LINK_NS = TimeUnit.SECONDS.toNanos(2);
 

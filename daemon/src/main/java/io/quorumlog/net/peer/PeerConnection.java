@@ -70,6 +70,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     private int theirMaxFrameBytes = Integer.MAX_VALUE;
     private Chunk input;
+    private final long dialedNs;
     private long deadlineNs;
     private long lastReceivedNs;
     private long lastSentNs;
@@ -92,7 +93,8 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
         this.isDialed = link != null;
         this.stage = isDialed ? Stage.CONNECTING : Stage.PEER_HANDSHAKE;
         this.nowNs = nowNs;
-        this.deadlineNs = nowNs + NetLimits.HANDSHAKE_NS;
+        this.dialedNs = nowNs;
+        this.deadlineNs = nowNs + (isDialed ? link.connectTimeoutNs(nowNs) : NetLimits.HANDSHAKE_NS);
     }
 
     /** Creates an outgoing connection. The socket is connecting or already connected. */
@@ -173,8 +175,9 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
 
     /** Returns the reason to report when the deadline has passed. */
     String timeoutReason() {
-        final long ms = NetLimits.HANDSHAKE_NS / 1_000_000;
-        return stage == Stage.CONNECTING ? "no answer within " + ms + " ms" : "no handshake within " + ms + " ms";
+        return stage == Stage.CONNECTING
+                ? "no answer within " + (deadlineNs - dialedNs) / 1_000_000 + " ms"
+                : "no handshake within " + NetLimits.HANDSHAKE_NS / 1_000_000 + " ms";
     }
 
     boolean isEncrypted() {
@@ -301,6 +304,7 @@ final class PeerConnection extends Connection implements TlsHandshaker.Dialer {
     }
 
     private void onConnected() {
+        link.onConnected(nowNs - dialedNs);
         probe = ProbeResult.UNANSWERED;
         links.replica().onProbe(link.id(), probe);
         if (link.dialsTls()) {

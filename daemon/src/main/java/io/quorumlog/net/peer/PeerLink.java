@@ -70,6 +70,9 @@ public final class PeerLink {
     private long attempts;
     private long pauseNs = NetLimits.FIRST_REDIAL_PAUSE_NS;
     private long upSinceNs;
+    private long quickUntilNs;
+    /** How long the last successful TCP connect took. */
+    private long connectNs = NetLimits.HANDSHAKE_NS;
     /** Whether the current attempt uses TLS. */
     private boolean dialsTls;
     /** Whether the next attempt uses plaintext, because TLS failed with this peer. */
@@ -79,6 +82,7 @@ public final class PeerLink {
     PeerLink(final PeerLinks links, final int id, final NetSettings own, final long nowNs) {
         this.links = links;
         this.id = id;
+        quickUntilNs = nowNs;
         nextAttemptNs = nowNs + dialDelayNs();
         attemptBeganNs = nowNs - NetLimits.SHORTEST_REDIAL_NS;
         this.sizes = new OversizedEntryLogger(id, own.maxEntryBytes());
@@ -138,6 +142,15 @@ public final class PeerLink {
         return dialsTls;
     }
 
+    long connectTimeoutNs(final long nowNs) {
+        final long quickNs = Math.max(NetLimits.QUICK_REDIAL_NS, 2 * connectNs);
+        return nowNs - quickUntilNs < 0 ? Math.min(quickNs, NetLimits.HANDSHAKE_NS) : NetLimits.HANDSHAKE_NS;
+    }
+
+    void onConnected(final long tookNs) {
+        connectNs = tookNs;
+    }
+
     /** Called when TLS failed. The peer may run an older release or have TLS turned off. */
     void onTlsFailed() {
         isPlainDue = links.tls().peers() == TlsMode.BOTH;
@@ -159,6 +172,7 @@ public final class PeerLink {
             }
         } else if (attempt != null) {
             if (nowNs - attempt.deadlineNs() >= 0) {
+                pauseNs = nowNs - quickUntilNs < 0 ? Math.min(pauseNs, NetLimits.QUICK_REDIAL_NS) : pauseNs;
                 attempt.close(attempt.timeoutReason());
             }
         } else if (!targets.isEmpty()) {
@@ -343,6 +357,7 @@ public final class PeerLink {
             return;
         }
         current = null;
+        quickUntilNs = nowNs + NetLimits.QUICK_REDIAL_WINDOW_NS;
         if (nowNs - upSinceNs >= NetLimits.PROVEN_LINK_NS) {
             pauseNs = NetLimits.FIRST_REDIAL_PAUSE_NS;
         }
