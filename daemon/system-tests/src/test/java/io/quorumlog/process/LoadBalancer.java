@@ -31,7 +31,9 @@ public final class LoadBalancer implements AutoCloseable {
                 .map(block -> block.group(1))
                 .toList();
         String text = blocks.get(0).replace(":6379", ":" + port);
-        text = isForLeader ? text.replaceFirst(" *option httpchk.*\n.*default-server.*\n", blocks.get(1)) : text;
+        text = isForLeader
+                ? text.replaceFirst(" *option httpchk.*\n(.*http-check.*\n)*.*default-server.*\n", blocks.get(1))
+                : text;
         for (int id = 1; id <= cluster.size(); id++) {
             text = text.replace(
                     "10.0.0." + id + ":6500 port 7500", cluster.clientAddress(id) + " port " + httpPort.applyAsInt(id));
