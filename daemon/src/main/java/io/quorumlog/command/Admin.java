@@ -67,6 +67,9 @@ public interface Admin {
      */
     default void onAudit(final String command, final @Nullable String user, final String address) {}
 
+    /** Logs a client's mistake that it may not notice. The lines are rate-limited. */
+    default void onClientWarning(final String text) {}
+
     /** A command has deleted something whose disk space may soon come back. */
     default void onSpaceReleased() {}
 }

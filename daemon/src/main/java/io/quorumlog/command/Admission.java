@@ -31,6 +31,8 @@ public final class Admission {
             context.request().isStreamRead = command.is(CommandFlag.AS_IN_REDIS);
             return awaitFresh(context);
         }
+        context.noteReadIndex();
+        context.request().onLeaderReached();
         return context.consensus().level() < command.level()
                 ? levelTooLow(command, command.level(), context)
                 : resources(command, command.level(), context);
@@ -41,11 +43,20 @@ public final class Admission {
         final RequestState request = context.request();
         if (request.freshRead == 0) {
             request.freshRead = consensus.requestFreshRead();
+            request.ownsFreshRead = true;
+            request.readIndex = 0;
             request.freshUpTo = request.arrived;
             request.freshStartNs = consensus.nowNs();
         }
         if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < context.freshDeadlineNs()) {
             return Outcome.AFTER_FRESH_READ;
+        }
+        if (request.freshRead != Consensus.NOT_LEADER) {
+            context.onWaitExpired();
+            if (request.quitsWithoutLeader) {
+                context.quit();
+                return Outcome.TAKEN;
+            }
         }
         return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
     }
@@ -118,7 +129,8 @@ public final class Admission {
     public static @Nullable String diskError(final Command command, final CommandContext context) {
         final boolean mayRepeat =
                 command == Command.XADD || command.level() == Level.WRITERS || command == Command.MULTI;
-        return mayRepeat ? null : context.consensus().diskError(DiskUse.of(command), 0);
+        final String error = mayRepeat ? null : context.consensus().diskError(DiskUse.of(command), 0);
+        return error != null && command.is(CommandFlag.AS_IN_REDIS) ? Errors.asRedisOom(error) : error;
     }
 
     private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {

@@ -42,6 +42,8 @@ public final class CommandContext {
     private boolean isSubscriber;
     private boolean mayBlock = true;
 
+    private boolean isDraining;
+    private boolean isKilled;
     private boolean hasQuit;
     private boolean isLeaving;
     private boolean wasRedirected;
@@ -326,6 +328,15 @@ public final class CommandContext {
                 : origin != null && origin.unblock(withError);
     }
 
+    public void onDrain() {
+        isDraining = true;
+    }
+
+    /** Whether the node is shutting down. A read with BLOCK 0 then gets no null, which its client does not expect, but a disconnect. */
+    public boolean isDraining() {
+        return isDraining;
+    }
+
     public void allowBlocking() {
         mayBlock = true;
     }
@@ -348,6 +359,7 @@ public final class CommandContext {
     public void onAttempt(final boolean isTaken) {
         if (isTaken) {
             request.freshRead = isFresh() ? request.freshRead : 0;
+            request.ownsFreshRead = false;
             request.retriesEndNs = Long.MIN_VALUE;
             request.restart();
             if (origin != null) {
@@ -365,10 +377,40 @@ public final class CommandContext {
         return request.freshRead > 0 && ports.consensus().freshRead() >= request.freshRead;
     }
 
+    /** To be called whenever the leader may have answered a fresh read, because its next answer replaces that. */
+    public void noteReadIndex() {
+        if (request.readIndex == 0 && request.freshRead > 0 && consensus().answeredFreshRead() >= request.freshRead) {
+            request.readIndex = consensus().answeredReadIndex();
+        }
+    }
+
     long freshDeadlineNs() {
-        return request.isStreamRead
-                ? failoverDeadlineNs(request.freshStartNs)
-                : request.freshStartNs + consensus().uncertainAfterNs();
+        return Math.min(
+                sharedDeadlineNs(),
+                request.isStreamRead
+                        ? failoverDeadlineNs(request.freshStartNs)
+                        : request.freshStartNs + consensus().uncertainAfterNs());
+    }
+
+    /**
+     * A request has waited for a leader in vain. The rest of its pipeline must not wait as long again, and may still be in the socket,
+     * so that is whatever is read within an election timeout.
+     */
+    public void onWaitExpired() {
+        if (!request.sharesWait) {
+            request.sharedWaitEndNs = consensus().nowNs() + consensus().electionTimeoutNs();
+        }
+    }
+
+    /** When the current request stops waiting for a leader, if it shares an expired wait; otherwise {@link Long#MAX_VALUE}. */
+    public long sharedDeadlineNs() {
+        if (!request.sharesWait) {
+            return Long.MAX_VALUE;
+        }
+        // The last request may be a retry, which deserves a chance.
+        return request.hasSuccessor && consensus().reachableLeaderId() == 0
+                ? consensus().nowNs()
+                : request.sharedWaitEndNs;
     }
 
     /** Until when the current request may wait for an election. */
@@ -495,6 +537,16 @@ public final class CommandContext {
     /** Takes no more requests, and closes the connection when all are answered. */
     public void quit() {
         hasQuit = true;
+    }
+
+    /** Closes the connection now, without the replies that are due. */
+    public void kill() {
+        isKilled = true;
+        wake();
+    }
+
+    public boolean isKilled() {
+        return isKilled;
     }
 
     /** Closes the connection as soon as all requests that have arrived are answered. */

@@ -107,6 +107,17 @@ public interface Consensus {
 
     long freshRead();
 
+    /** The newest fresh read for which the leader has named its commit index. This node may not have reached that yet. */
+    long answeredFreshRead();
+
+    /** That commit index. */
+    long answeredReadIndex();
+
+    /** The index up to which this node has stored its log, as it reports to the leader. */
+    long durableIndex();
+
+    int memberId();
+
     /** The monotonic clock of this event-loop iteration, in nanoseconds. */
     long nowNs();
 

@@ -36,7 +36,15 @@ public final class Errors {
     public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
     public static final String NO_SUCH_KEY = "ERR no such key";
 
+    /** Starts each OOM error of a stream command. Some programs retry only after this sentence, and ignore all other errors. */
+    public static final String REDIS_OOM = "OOM command not allowed when used memory > 'maxmemory'. Cause: ";
+
     private Errors() {}
+
+    /** Adapts an OOM error that commands of the plain log share. */
+    public static String asRedisOom(final String error) {
+        return REDIS_OOM + error.substring("OOM ".length());
+    }
 
     /** Client libraries look for the start of this text. */
     public static String unknownCommand(final Request request) {

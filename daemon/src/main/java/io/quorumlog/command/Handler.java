@@ -40,4 +40,14 @@ public interface Handler {
 
     /** The request was answered without reaching {@link #apply}: with a redirect, or because of the feature level. */
     default void onNotAdmitted(final boolean isRedirect, final CommandContext context) {}
+
+    /** Whether the parsed request is a read with {@code BLOCK 0}. */
+    default boolean blocksForever() {
+        return false;
+    }
+
+    /** Whether the parsed request needs {@link RequestState#readIndex}. */
+    default boolean needsReadIndex() {
+        return false;
+    }
 }

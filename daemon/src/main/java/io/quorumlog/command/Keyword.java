@@ -7,6 +7,7 @@ import io.quorumlog.codec.server.Request;
 /** The option names of commands, which match in any case. */
 public enum Keyword {
     ACKED,
+    ADDR,
     ALL,
     ASYNC,
     AUTH,
@@ -54,12 +55,16 @@ public enum Keyword {
     MINID,
     MKSTREAM,
     NOACK,
+    NOLOOP,
     NOMKSTREAM,
     NX,
     OFF,
     OFFSET,
+    ON,
+    OPTIN,
     QUORUMLOG,
     REDELIVER,
+    REDIRECT,
     REPLICAS,
     RETRYCOUNT,
     SENTINELS,
@@ -67,12 +72,14 @@ public enum Keyword {
     SETNAME,
     SILENT,
     SLAVES,
+    SKIPME,
     STREAM,
     STREAMS,
     SYNC,
     TIME,
     TIMEOUT,
     TYPE,
+    USER,
     XX;
 
     @SuppressWarnings("ImmutableEnumChecker") // It is only read.

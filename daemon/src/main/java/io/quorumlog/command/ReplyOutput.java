@@ -48,4 +48,9 @@ public interface ReplyOutput {
      * unconsumed may be offered again, or it is finished. The session may be called from within this method.
      */
     void onSessionReady();
+
+    /** The session has been closed, and queued replies need not be sent. */
+    default void disconnect() {
+        onSessionReady();
+    }
 }

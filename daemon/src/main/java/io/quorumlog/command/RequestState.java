@@ -25,9 +25,25 @@ public final class RequestState {
     long arrived;
     long freshUpTo;
 
+    /** Whether the current request has asked for that read itself, and does not share it with an earlier one. */
+    boolean ownsFreshRead;
+
+    /** The leader's commit index for that read; 0 until it is known. */
+    long readIndex;
+
+    /** After a wait for a leader has run out, the requests that are read until this time share that wait. */
+    long sharedWaitEndNs = Long.MIN_VALUE;
+
+    boolean sharesWait;
+    boolean hasSuccessor;
+    long sharedUpTo;
+
     long freshStartNs;
     /** Whether that is a read of streams. */
     boolean isStreamRead;
+
+    /** Whether the current request is a library's {@code XREAD BLOCK 0}, whose caller expects only messages or a disconnect. */
+    public boolean quitsWithoutLeader;
 
     /** Set by {@link CommandContext#mayRetry}. */
     long retriesEndNs = Long.MIN_VALUE;
@@ -66,9 +82,29 @@ public final class RequestState {
     }
 
     /** A pipeline's reads share the fresh read that was requested after they had all arrived. */
-    public void onOffered(final long requestEnd, final long inputEnd) {
+    public void onOffered(final long requestEnd, final long inputEnd, final long nowNs) {
+        sharedUpTo = nowNs < sharedWaitEndNs ? inputEnd : sharedUpTo;
+        sharesWait = requestEnd <= sharedUpTo;
+        hasSuccessor = requestEnd < inputEnd;
         arrived = inputEnd;
         freshRead = requestEnd <= freshUpTo ? freshRead : 0;
+    }
+
+    /** Keeps the request from using the fresh read of an earlier one. */
+    public void requireOwnFreshRead() {
+        freshRead = ownsFreshRead ? freshRead : 0;
+    }
+
+    /** The leader's commit index when it learned of this request; {@link Long#MAX_VALUE} if it did not ask for that itself. */
+    public long readIndex() {
+        return ownsFreshRead && readIndex > 0 ? readIndex : Long.MAX_VALUE;
+    }
+
+    /** A request has reached a leader, so later ones wait for themselves again. */
+    public void onLeaderReached() {
+        sharedWaitEndNs = Long.MIN_VALUE;
+        sharedUpTo = 0;
+        sharesWait = false;
     }
 
     public Prefetcher prefetcher() {

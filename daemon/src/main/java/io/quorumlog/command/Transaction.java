@@ -383,4 +383,9 @@ public final class Transaction {
             watched().clear();
         }
     }
+
+    /** The number of its appends and other commands. */
+    public int queued() {
+        return appends + commands;
+    }
 }

@@ -46,7 +46,7 @@ public final class WatchedKeys {
         }
         final int bytes = heldBytes + WATCH_BYTES + 2 * name.length;
         if (!memory.resize(heldBytes, bytes)) {
-            return "OOM too many keys are being watched; try again, or watch fewer keys";
+            return Errors.REDIS_OOM + "too many keys are being watched; try again, or watch fewer keys";
         }
         heldBytes = bytes;
         if (watches.isEmpty()) {

@@ -12,6 +12,7 @@ import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.monitor.NodeMetrics;
 import io.quorumlog.node.notice.AuditLogger;
 import io.quorumlog.node.notice.BlankStateLogger;
+import io.quorumlog.node.notice.ClientWarningLogger;
 import io.quorumlog.node.notice.EntrySizeLogger;
 import io.quorumlog.node.notice.MembershipLogger;
 import io.quorumlog.node.notice.RoleLogger;
@@ -87,7 +88,8 @@ final class NodeAssembly {
                         new AssumedTrim(config.nodeId(), opened, log),
                         new EntrySizeLogger(config.maxEntryBytes()),
                         new RoundTripLogger(config.electionTimeoutMs()),
-                        new AuditLogger()),
+                        new AuditLogger(),
+                        new ClientWarningLogger()),
                 trace,
                 SystemNanoClock.INSTANCE.nanoTime());
         events.start(replica, new LoopFlusher(flushThread));

@@ -7,6 +7,7 @@ import io.quorumlog.net.EventLoop;
 import io.quorumlog.node.monitor.MetricsWriter;
 import io.quorumlog.node.notice.AuditLogger;
 import io.quorumlog.node.notice.BlankStateLogger;
+import io.quorumlog.node.notice.ClientWarningLogger;
 import io.quorumlog.node.notice.EntrySizeLogger;
 import io.quorumlog.node.notice.MembershipLogger;
 import io.quorumlog.node.notice.RoleLogger;
@@ -46,7 +47,8 @@ record NodeEnvironment(
         AssumedTrim assumedTrim,
         EntrySizeLogger sizes,
         RoundTripLogger roundTrips,
-        AuditLogger audit)
+        AuditLogger audit,
+        ClientWarningLogger clientWarnings)
         implements ReplicaEnvironment {
     private static final Logger LOG = LoggerFactory.getLogger(NodeEnvironment.class);
     private static final EpochMicroClock MICROS = new SystemEpochMicroClock();
@@ -132,6 +134,11 @@ record NodeEnvironment(
     @Override
     public void onGroupWarning(final String report) {
         LOG.warn(report);
+    }
+
+    @Override
+    public void onClientWarning(final String text) {
+        clientWarnings.onWarning(SystemNanoClock.INSTANCE.nanoTime(), text);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.quorumlog.raft.RoleKind;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells whether this member has what the leader has committed. Under load a follower always lacks the newest entries.
+ * Tells whether this member has stored what the leader has committed. Under load a follower always lacks the newest entries.
  * So it samples the leader's commit index, and measures how long it takes to get there.
  */
 final class CatchUp {
@@ -31,11 +31,12 @@ final class CatchUp {
 
     /** To be called after the core has processed a message from the leader. */
     void onLeaderCommit(final Raft raft, final long leaderCommit, final long nowNs) {
-        if (sample == NO_SAMPLE || leaderCommit <= raft.commitIndex()) {
+        final long stored = Math.min(raft.commitIndex(), raft.durableIndex());
+        if (sample == NO_SAMPLE || leaderCommit <= stored) {
             sample = leaderCommit;
             sampledNs = nowNs;
         }
-        if (raft.commitIndex() >= sample && hasCommittedInTerm(raft)) {
+        if (stored >= sample && hasCommittedInTerm(raft)) {
             if (nowNs - sampledNs <= CAUGHT_UP_NS || isCaughtUp(raft, nowNs)) {
                 hasCaughtUp = true;
                 caughtUpAsOfNs = sampledNs;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Linearizable reads on any member (thesis 6.4). The member asks the leader for its commit index. The leader replies once
  * a majority has confirmed its leadership, and the read may run when the member has committed that index. One request is
- * in flight at a time, and serves all reads that arrived before it was sent. A leader asks itself.
+ * in flight at a time, and serves all reads that arrived before it was sent. It does not wait until the member has reached an
+ * earlier index, because a blocked read starts at its own. A leader asks itself.
  */
 @NullMarked
 final class FreshReads {
@@ -34,12 +35,16 @@ final class FreshReads {
     private final PerMember<Pending> pending = new PerMember<>(id -> new Pending());
     private boolean hasPending;
 
-    // Request IDs: wanted >= sent >= answered >= satisfied, except that a resend may take sent beyond wanted.
+    // Request IDs: wanted >= sent >= answered >= awaited >= satisfied, except that a resend may take sent beyond
+    // wanted.
     private long wanted;
     private long sent;
     private long answered;
+    private long awaited;
     private long satisfied;
     private long answeredIndex;
+    /** It stays until it is reached, or a member that always lags would never satisfy a read. */
+    private long awaitedIndex;
 
     private int sentTo;
     private long sentTerm;
@@ -60,6 +65,7 @@ final class FreshReads {
         sent = config.newClusterIdLow() >>> 2;
         wanted = sent;
         answered = sent;
+        awaited = sent;
         satisfied = sent;
     }
 
@@ -75,10 +81,20 @@ final class FreshReads {
     }
 
     long satisfied() {
-        if (raft.commitIndex() >= answeredIndex) {
-            satisfied = answered;
+        while (satisfied < answered && (awaited == satisfied || raft.commitIndex() >= awaitedIndex)) {
+            satisfied = awaited;
+            awaited = answered;
+            awaitedIndex = answeredIndex;
         }
         return satisfied;
+    }
+
+    long answered() {
+        return answered;
+    }
+
+    long answeredIndex() {
+        return answeredIndex;
     }
 
     void onMessage(final int from, final ReadIndexMessage received) {
@@ -107,7 +123,7 @@ final class FreshReads {
     private boolean isRequestDue(final long nowNs) {
         final boolean isLost =
                 sentTo != raft.leaderId() || sentTerm != raft.term() || nowNs - sentNs >= config.electionTimeoutNs();
-        return (sent == answered || isLost) && satisfied() == answered && raft.leaderId() != Raft.NONE && isSupported();
+        return (sent == answered || isLost) && raft.leaderId() != Raft.NONE && isSupported();
     }
 
     private void onRequest(final int from, final long id) {
@@ -143,7 +159,8 @@ final class FreshReads {
     }
 
     private void onReply(final long id, final long index) {
-        if (id > answered && id <= sent && satisfied() == answered) {
+        if (id > answered && id <= sent) {
+            satisfied();
             answered = id;
             answeredIndex = index;
         }

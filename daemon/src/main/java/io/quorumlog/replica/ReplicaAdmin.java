@@ -91,6 +91,11 @@ record ReplicaAdmin(
     }
 
     @Override
+    public void onClientWarning(final String text) {
+        surroundings.onClientWarning(text);
+    }
+
+    @Override
     public void onSpaceReleased() {
         disks.onRelease(consensus.nowNs());
     }

@@ -153,7 +153,7 @@ final class ReplicaConsensus implements Consensus {
 
     @Override
     public long flushedIndex() {
-        return config.durability().equals("fsync") ? raft.durableIndex() : -1;
+        return config.durability().equals("fsync") ? durableIndex() : -1;
     }
 
     @Override
@@ -190,6 +190,26 @@ final class ReplicaConsensus implements Consensus {
     @Override
     public long freshRead() {
         return freshReads.satisfied();
+    }
+
+    @Override
+    public long answeredFreshRead() {
+        return freshReads.answered();
+    }
+
+    @Override
+    public long answeredReadIndex() {
+        return freshReads.answeredIndex();
+    }
+
+    @Override
+    public long durableIndex() {
+        return raft.durableIndex();
+    }
+
+    @Override
+    public int memberId() {
+        return config.memberId();
     }
 
     @Override

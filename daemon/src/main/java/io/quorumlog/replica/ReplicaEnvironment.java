@@ -78,8 +78,11 @@ public interface ReplicaEnvironment {
         return Integer.MAX_VALUE;
     }
 
-    /** Called when a leader has dropped rows without data from a group, because the table is filling, or can't move a dead letter. */
+    /** Called when a group has lost pending messages or rows, or when its policy can't do what it says. */
     default void onGroupWarning(final String report) {}
+
+    /** Called for each mistake that a client may not notice. */
+    default void onClientWarning(final String text) {}
 
     /** The mode of a cluster that this member bootstraps. */
     default Compaction initialCompaction() {

@@ -109,7 +109,8 @@ public final class ClientSession {
                     context.request()
                             .onOffered(
                                     consumedTotal + position - offset + parser.consumed(),
-                                    consumedTotal + limit - offset);
+                                    consumedTotal + limit - offset,
+                                    context.consensus().nowNs());
                     taken = interruptActive() && dispatch(parser.request());
                     if (!taken) {
                         parser.retain();
@@ -309,6 +310,12 @@ public final class ClientSession {
         if (isClosed) {
             return;
         }
+        if (context.isKilled()) {
+            close();
+            output.disconnect();
+            return;
+        }
+        context.noteReadIndex();
         pending.answer(context);
         if (pending.longReplies() != null && pending.longReplies().first().isBroken()) {
             close();
@@ -433,6 +440,7 @@ public final class ClientSession {
 
     void drain(final DrainStage stage) {
         drain = stage;
+        context.onDrain();
         final ActiveCommand active = context.active();
         // Readers of the plain log expect a disconnect, and continue on another node.
         if (active != null && active.outlivesLeadership() && !(context.isLibrary() && active.isParked())) {

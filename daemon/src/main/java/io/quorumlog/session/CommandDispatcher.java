@@ -120,6 +120,10 @@ final class CommandDispatcher {
                 return forwarded;
             }
         }
+        if (route == Route.FRESH_READ && handler.needsReadIndex()) {
+            context.request().requireOwnFreshRead();
+        }
+        context.request().quitsWithoutLeader = handler.blocksForever() && context.isLibrary();
         final Outcome refusal = Admission.check(command, route, context);
         if (refusal != null) {
             if (refusal == Outcome.TAKEN) {

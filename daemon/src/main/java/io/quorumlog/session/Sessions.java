@@ -25,6 +25,10 @@ import java.util.Set;
 public final class Sessions {
     static final int NOT_WAITING = -1;
 
+    // A connection's ID ends with the member's, so it is unique in the cluster. JavaScript needs it to be below 2^53.
+    private static final long IDS_PER_CONNECTION = 100_000;
+    private static final long MAX_OPENED = (1L << 53) / IDS_PER_CONNECTION - 1;
+
     private final Ports ports;
     private final SessionSettings settings;
     private final NodeContext node;
@@ -50,6 +54,7 @@ public final class Sessions {
     private long seenCommitIndex;
     private long seenConfirmedRead;
     private long seenFreshRead;
+    private long seenAnsweredRead;
     private boolean seenAcceptsAppends;
     private boolean seenTransferring;
     private long seenEvent;
@@ -67,12 +72,13 @@ public final class Sessions {
 
     /** A client has connected. Its connection calls {@link ClientSession#close} in the end. */
     public ClientSession open(final ReplyOutput output, final ClientInfo client) {
-        openedTotal++;
-        final CommandContext context = new CommandContext(
-                node, openedTotal, new AuthState(client, policy), output, settings.maxPendingReplies());
+        openedTotal = openedTotal % MAX_OPENED + 1;
+        final long id = openedTotal * IDS_PER_CONNECTION + ports.consensus().memberId();
+        final CommandContext context =
+                new CommandContext(node, id, new AuthState(client, policy), output, settings.maxPendingReplies());
         final ClientSession session = new ClientSession(this, context, settings.maxEntryBytes());
         open.add(session);
-        node.connections().put(openedTotal, context);
+        node.connections().put(id, context);
         if (policy.denies(client)) {
             session.deny();
         }
@@ -306,6 +312,7 @@ public final class Sessions {
                 || commitIndex != seenCommitIndex
                 || confirmedRead != seenConfirmedRead
                 || freshRead != seenFreshRead
+                || ports.consensus().answeredFreshRead() != seenAnsweredRead
                 || acceptsAppends != seenAcceptsAppends
                 || transferring != seenTransferring
                 || event != seenEvent
@@ -323,6 +330,7 @@ public final class Sessions {
         seenCommitIndex = commitIndex;
         seenConfirmedRead = confirmedRead;
         seenFreshRead = freshRead;
+        seenAnsweredRead = ports.consensus().answeredFreshRead();
         seenAcceptsAppends = acceptsAppends;
         seenTransferring = transferring;
         seenEvent = event;

@@ -232,8 +232,7 @@ final class ForwardingTest {
         follower.replica.drain(DrainStage.NO_REQUESTS);
         follower.client.send("XADD t 2 f v");
         cluster.await("the drain", () -> follower.client.session.isFinished() && consumer.session.isFinished());
-        assertEquals(
-                "$3 1-0 *-1 :1", follower.client.replies() + " " + consumer.replies() + " " + leader.ask("XLEN t"));
+        assertEquals("$3 1-0  :1", follower.client.replies() + " " + consumer.replies() + " " + leader.ask("XLEN t"));
     }
 
     @Test

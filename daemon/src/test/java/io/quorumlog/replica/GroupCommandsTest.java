@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.quorumlog.command.Errors;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.TableLimits;
@@ -274,8 +275,8 @@ class GroupCommandsTest {
         for (int i = 0; tableBytes() < 0.86 * (1 << 20); i++) {
             assertEquals("$3 1-0", member.ask("XADD " + "n".repeat(240) + i + " 1 f v"));
         }
-        member.assertError("OOM the group has 100000 pending messages", READ);
-        member.assertError("OOM the group has 100000 pending messages", "XCLAIM s g a 0 100001 FORCE");
+        member.assertError(Errors.REDIS_OOM + "the group has 100000 pending messages", READ);
+        member.assertError(Errors.REDIS_OOM + "the group has 100000 pending messages", "XCLAIM s g a 0 100001 FORCE");
         member.assertError("ERR the reply would exceed 4 MiB", "XPENDING s g - + 100000");
         member.assertError("ERR the reply would exceed 4 MiB", "XINFO STREAM s FULL COUNT 0");
         assertEquals(List.of(7), ids(member.ask("XCLAIM s g a 0 7")));
@@ -296,14 +297,14 @@ class GroupCommandsTest {
         }
         for (final String creation :
                 List.of("XGROUP CREATECONSUMER s g new", "XGROUP CREATE s h 0", "XREADGROUP GROUP g new STREAMS s >")) {
-            member.assertError("OOM streams and groups have filled table-bytes=8192", creation);
+            member.assertError(Errors.REDIS_OOM + "streams and groups have filled table-bytes=8192", creation);
         }
         int delivered = 1;
         while (tableBytes() < 8192) {
             assertEquals(List.of(++delivered), ids(member.ask("XREADGROUP GROUP g a COUNT 1 STREAMS s >")));
         }
-        member.assertError("OOM streams and groups", READ);
-        member.assertError("OOM streams and groups", "XCLAIM s g a 0 1");
+        member.assertError(Errors.REDIS_OOM + "streams and groups", READ);
+        member.assertError(Errors.REDIS_OOM + "streams and groups", "XCLAIM s g a 0 1");
         assertEquals(range(1, delivered), ids(member.ask("XREADGROUP GROUP g a STREAMS s 0")));
         assertEquals(delivered, member.number("XACK s g " + words(range(1, delivered))));
         assertEquals(range(delivered + 1, 200), ids(member.ask(READ)));

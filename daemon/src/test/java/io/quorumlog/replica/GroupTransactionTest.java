@@ -4,6 +4,7 @@ import static io.quorumlog.replica.StreamTransactionTest.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.command.Errors;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.table.TableLimits;
 import java.util.Set;
@@ -51,7 +52,7 @@ class GroupTransactionTest {
         member.idle(1);
 
         final String reply = exec(member.client, "XACK in g 1", "XADD out 1 f v");
-        assertTrue(reply.matches("-EXECABORT .* OOM a member's disk is nearly full.*"), reply);
+        assertTrue(reply.matches("-EXECABORT .* " + Errors.REDIS_OOM + "a member's disk is nearly full.*"), reply);
         assertEquals(":0 *1 :1", member.ask("XLEN out") + " " + exec(member.client, "XACK in g 1"));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.command.Errors;
 import io.quorumlog.table.TableLimits;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,8 @@ class IdempotentIdsTest {
         final String replies = member.ask(IntStream.range(0, 100)
                 .mapToObj(i -> "XADD a IDMP q" + i + " 1 * f v")
                 .toArray(String[]::new));
-        assertTrue(replies.contains("-OOM table-bytes=8000 has no room for idempotent IDs"), replies);
+        assertTrue(
+                replies.contains("-" + Errors.REDIS_OOM + "table-bytes=8000 has no room for idempotent IDs"), replies);
         assertEquals(id, add("p 1"));
         assertTrue(member.ask("XADD a * f v").startsWith("$"));
     }
@@ -126,7 +128,7 @@ class IdempotentIdsTest {
         final String id = add("p 1");
         member.disk.free = 100 << 20;
         member.idle(5);
-        member.assertError("OOM a member's disk is nearly full", "XADD a IDMP p 2 * f v");
+        member.assertError(Errors.REDIS_OOM + "a member's disk is nearly full", "XADD a IDMP p 2 * f v");
         assertEquals(id, add("p 1"));
         assertEquals("*1 " + id, exec(member.client, "XADD a IDMP p 1 * f v"));
     }

@@ -97,13 +97,13 @@ class LoweredRoleTest {
     void onlyAnAdminListsAndUnblocksOtherUsers() {
         giveAlice(Permission.APPEND);
         final ReplicaClient blocked = block("ops", "XREAD BLOCK 0 STREAMS s $");
-        assertEquals("+OK :0", leader.ask("AUTH alice secret", "CLIENT UNBLOCK 2"));
+        assertEquals("+OK :0", leader.ask("AUTH alice secret", "CLIENT UNBLOCK " + (200_000 + leader.id)));
         assertFalse(leader.ask("CLIENT LIST").contains("user=ops"));
 
         giveAlice(Permission.ADMIN);
         cluster.run(1);
         assertTrue(leader.ask("CLIENT LIST").contains("user=ops"));
-        assertEquals(":1", leader.ask("CLIENT UNBLOCK 2"));
+        assertEquals(":1", leader.ask("CLIENT UNBLOCK " + (200_000 + leader.id)));
         assertAnswer("*-1", blocked);
     }
 }

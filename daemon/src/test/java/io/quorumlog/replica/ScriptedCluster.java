@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorumlog.codec.peer.AppendEntries;
 import io.quorumlog.codec.peer.BatchPart;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
@@ -259,7 +260,11 @@ final class ScriptedCluster {
         /** As after SIGSTOP: the member does nothing, but its clock runs and frames queue up for it. */
         boolean isStalled;
 
+        boolean isDiskHung;
         long clockOffsetMs;
+
+        /** Loses the frames with entries, so that the member falls behind although it hears from the leader. */
+        boolean losesEntries;
 
         /** Applies from the next start. */
         int maxEntryBytes = MAX_ENTRY_BYTES;
@@ -362,6 +367,9 @@ final class ScriptedCluster {
                     if (message instanceof BatchPart part && !part.isEmpty() && ++batchParts == lostPart) {
                         continue;
                     }
+                    if (losesEntries && message instanceof AppendEntries entries && entries.entryBytes() > 0) {
+                        continue;
+                    }
                     replica.onPeerMessage(frame.from().id, message);
                     afterFrame.run();
                 }
@@ -370,8 +378,10 @@ final class ScriptedCluster {
             replica.fireTimers();
             replica.sendPending();
             final long seq = replica.lastRecordSeq();
-            stream.flushed(seq);
-            replica.onDurable(seq, seq);
+            if (!isDiskHung) {
+                stream.flushed(seq);
+                replica.onDurable(seq, seq);
+            }
             replica.answerClients();
         }
 

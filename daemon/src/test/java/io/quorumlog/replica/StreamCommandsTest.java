@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
+import io.quorumlog.command.Errors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -256,7 +257,7 @@ class StreamCommandsTest {
         while (small.ask("XADD s" + streams + " 1 f v").equals("$3 1-0")) {
             assertTrue(++streams < 200);
         }
-        small.assertError("OOM " + streams + " streams have filled table-bytes=4000", "XADD new 1 f v");
+        small.assertError(Errors.REDIS_OOM + streams + " streams have filled table-bytes=4000", "XADD new 1 f v");
         assertEquals("$3 2-0", small.ask("XADD s0 2 f v"));
         small.number("APPEND x");
         assertEquals(":3 $3 1-0", small.ask("DEL s0 s1 s2", "XADD new 1 f v"));
@@ -280,7 +281,7 @@ class StreamCommandsTest {
                 Stream.generate(member::connect).limit(25).toList();
         readers.forEach(reader -> reader.send(request));
         member.idle(1);
-        member.assertError("OOM too many reads", request);
+        member.assertError(Errors.REDIS_OOM + "too many reads", request);
         assertEquals("*-1", member.ask("XREAD STREAMS a $"));
 
         readers.forEach(reader -> reader.session.close());

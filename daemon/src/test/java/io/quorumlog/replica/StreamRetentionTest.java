@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.command.Errors;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.RecordStream;
 import io.quorumlog.replica.ScriptedCluster.Member;
@@ -214,7 +215,7 @@ class StreamRetentionTest {
         trimAll();
         // Too little for messages, but enough for plain entries.
         member.disk.free = 240 << 20;
-        member.assertError("OOM a member's disk is nearly full", "XADD b 2 f v");
+        member.assertError(Errors.REDIS_OOM + "a member's disk is nearly full", "XADD b 2 f v");
         member.idle(60);
         assertTrue(member.notices.stream().anyMatch(line -> line.contains("hold live messages")));
         member.number(FILLER);
@@ -240,7 +241,7 @@ class StreamRetentionTest {
 
         member.disk.free = 100 << 20;
         member.idle(1);
-        member.assertError("OOM a member's disk is nearly full", "XADD a 2 f v");
+        member.assertError(Errors.REDIS_OOM + "a member's disk is nearly full", "XADD a 2 f v");
         assertEquals(1, member.number("DEL a"));
     }
 

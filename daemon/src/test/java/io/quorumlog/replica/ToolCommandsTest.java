@@ -27,8 +27,9 @@ class ToolCommandsTest {
         member.idle(1);
         member.idle(1);
 
-        final String line = "id=2 addr=client name=worker age=4 idle=1 flags=b db=0 cmd=xread user=default resp=3";
-        assertEquals("$" + (line.length() + 1) + " " + line, member.ask("CLIENT LIST ID 2"));
+        final String line =
+                "id=200001 addr=client name=worker age=4 idle=1 flags=b db=0 cmd=xread user=default resp=3 sub=0 psub=0 multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0";
+        assertEquals("$" + (line.length() + 1) + " " + line, member.ask("CLIENT LIST ID 200001"));
         assertEquals(2, member.ask("CLIENT LIST TYPE normal").lines().count());
         assertEquals("$0", member.ask("CLIENT LIST TYPE pubsub"));
         member.assertError("ERR Unknown client type", "CLIENT LIST TYPE x");
@@ -38,10 +39,10 @@ class ToolCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "XREAD BLOCK 0 STREAMS s $, 2, *-1",
-        "XREAD BLOCK 0 STREAMS s $, 2 ERROR, -UNBLOCKED client unblocked via CLIENT UNBLOCK",
-        "XREADGROUP GROUP g c BLOCK 0 STREAMS s >, 2 TIMEOUT, *-1",
-        "XREADGROUP GROUP g c BLOCK 0 STREAMS s >, 2 ERROR, -UNBLOCKED client unblocked via CLIENT UNBLOCK"
+        "XREAD BLOCK 0 STREAMS s $, 200001, *-1",
+        "XREAD BLOCK 0 STREAMS s $, 200001 ERROR, -UNBLOCKED client unblocked via CLIENT UNBLOCK",
+        "XREADGROUP GROUP g c BLOCK 0 STREAMS s >, 200001 TIMEOUT, *-1",
+        "XREADGROUP GROUP g c BLOCK 0 STREAMS s >, 200001 ERROR, -UNBLOCKED client unblocked via CLIENT UNBLOCK"
     })
     void unblockEndsABlockedRead(final String read, final String arguments, final String expected) {
         member.ask("XGROUP CREATE s g 0 MKSTREAM");
@@ -51,7 +52,8 @@ class ToolCommandsTest {
         member.assertError("ERR CLIENT UNBLOCK reason", "CLIENT UNBLOCK 2 x");
         assertTrue(member.ask("INFO clients").endsWith("blocked_clients:1"));
 
-        assertEquals(":1 :0 :0", member.ask("CLIENT UNBLOCK " + arguments, "CLIENT UNBLOCK 2", "CLIENT UNBLOCK 99"));
+        assertEquals(
+                ":1 :0 :0", member.ask("CLIENT UNBLOCK " + arguments, "CLIENT UNBLOCK 200001", "CLIENT UNBLOCK 99"));
         assertEquals(expected + " +PONG", reader.ask());
         assertTrue(member.ask("INFO clients").endsWith("blocked_clients:0"));
     }
@@ -93,5 +95,69 @@ class ToolCommandsTest {
         assertEquals(":0 :1 :0", member.ask("EXISTS s", command + " t 0", "EXISTS t"));
         assertTrue(member.ask("INFO keyspace").endsWith("# Keyspace"));
         member.assertError("ERR invalid expire time", "EXPIREAT s " + Long.MAX_VALUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TRACKING ON OPTIN, +OK",
+        "TRACKING on optin noloop redirect 5, +OK",
+        "TRACKING OFF, +OK",
+        "TRACKING ON, -ERR client-side caching",
+        "TRACKING ON OPTOUT, -ERR client-side caching",
+        "TRACKING ON OPTIN BCAST, -ERR client-side caching",
+        "TRACKING, -ERR syntax",
+        "CACHING YES, -ERR client-side caching",
+        "NO-EVICT ON, +OK",
+        "NO-TOUCH off, +OK",
+        "NO-TOUCH, -ERR syntax",
+        "KILL nowhere:1, -ERR No such client",
+        "KILL ID 0, -ERR client-id",
+        "KILL ID 200001 COLOR red, -ERR syntax"
+    })
+    void clientAcceptsWhatLibrariesSendUnlessTheyWouldCache(final String arguments, final String start) {
+        final String reply = member.ask("CLIENT " + arguments);
+        assertTrue(reply.startsWith(start), reply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ID 200001, 1",
+        "TYPE normal USER default, 1",
+        "ADDR client MAXAGE 1, 1",
+        "MAXAGE 99, 0",
+        "TYPE pubsub, 0",
+        "USER other, 0"
+    })
+    void killedConsumerGetsNoMessage(final String filters, final int killed) {
+        member.ask("XGROUP CREATE s g 0 MKSTREAM");
+        final ReplicaClient reader = member.connect();
+        reader.send("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        member.idle(2);
+
+        assertEquals(killed, member.number("CLIENT KILL " + filters));
+
+        assertEquals(killed == 1, reader.session.isFinished());
+        assertTrue(member.ask("XADD s 1 f v", "XPENDING s g").startsWith("$3 1-0 *4 :" + (1 - killed)));
+        assertEquals(":1", member.ask("CLIENT KILL ID 100001 SKIPME no"));
+        assertTrue(member.client.session.isFinished());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "XTRIM s MAXLEN ~ 0 LIMIT 3, 2997",
+        "XTRIM s MINID ~ 9999 LIMIT 3, 2997",
+        "XTRIM s MAXLEN ~ 2999 LIMIT 3, 2999",
+        "XTRIM s MAXLEN ~ 0 LIMIT 0, 0",
+        "XTRIM s MAXLEN ~ 0 LIMIT 2500 DELREF, 500",
+        "XTRIM s MINID ~ 9999 LIMIT 7 ACKED, 2993",
+        "XADD s MAXLEN ~ 0 LIMIT 3 5000 f v, 2998",
+        "XADD s MINID ~ 9999 LIMIT 3 5000 f v, 2998",
+        "XADD s MAXLEN ~ 0 LIMIT 2500 DELREF 5000 f v, 501"
+    })
+    void trimRemovesNoMoreThanItsLimit(final String request, final long length) {
+        member.ask(GroupReplies.adds("s", 1, 3000));
+        final String read = "XREADGROUP GROUP g c STREAMS s >";
+        member.ask("XGROUP CREATE s g 10", read, read, read, request);
+        assertEquals(length, member.number("XLEN s"));
     }
 }

@@ -17,7 +17,7 @@ class ClientSessionHelloTest {
     /** The seven fields, one a line as {@code key:value}, as a map or, in RESP2, an array. */
     private static String greeting(final int version, final int id, final String role) {
         return (version == 3 ? "%7\r\n" : "*14\r\n") + bulks("server", "redis", "version", "7.0.0", "proto") + ":"
-                + version + "\r\n" + bulks("id") + ":" + id + "\r\n"
+                + version + "\r\n" + bulks("id") + ":" + id + "00001\r\n"
                 + bulks("mode", "standalone", "role", role, "modules")
                 + "*0\r\n";
     }
@@ -49,7 +49,7 @@ class ClientSessionHelloTest {
 
         second.line("HELLO 3", "CLIENT ID");
 
-        assertEquals(greeting(3, 2, "replica") + ":2\r\n", second.replies());
+        assertEquals(greeting(3, 2, "replica") + ":200001\r\n", second.replies());
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class ClientSessionHelloTest {
 
         assertEquals(
                 "-ERR unknown subcommand 'MAINT_NOTIFICATIONS' for 'client'\r\n"
-                        + "-ERR unknown subcommand 'TRACKING' for 'client'\r\n"
+                        + "-ERR client-side caching is not supported, because no invalidations are sent; turn it off in the library\r\n"
                         + "-ERR unknown command 'READONLY'\r\n+PONG\r\n",
                 client.replies());
         assertFalse(client.session.isFinished());

@@ -529,6 +529,26 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public long answeredFreshRead() {
+        return freshRead();
+    }
+
+    @Override
+    public long answeredReadIndex() {
+        return commitIndex();
+    }
+
+    @Override
+    public long durableIndex() {
+        return commitIndex();
+    }
+
+    @Override
+    public int memberId() {
+        return 1;
+    }
+
+    @Override
     public long freshRead() {
         return 0;
     }

@@ -236,7 +236,7 @@ public enum Command {
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(arguments(1, ANY)
             .flags(IDENTIFIES_LIBRARY)
-            .help("LIST|UNBLOCK|SETNAME ...", "lists, unblocks or names connections")),
+            .help("LIST|UNBLOCK|KILL|SETNAME ...", "lists, unblocks, closes or names connections")),
     SELECT(arguments(1, 1).first("index").help("0", "returns OK, for client libraries")),
     AUTH(arguments(1, 2).needs(Permission.NONE).help("[user] password", "authenticates the connection")),
     QUIT(arguments(0, 0)

@@ -488,7 +488,7 @@ enum SourceDefect implements KnownMistake {
             100,
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "replica/FreshReads.java",
-            "raft.commitIndex() >= answeredIndex",
+            "raft.commitIndex() >= awaitedIndex",
             "true"),
     FRESH_READ_THAT_IS_NOT_CONFIRMED(
             "50",

@@ -19,8 +19,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** CLIENT. An admin sees and unblocks all connections of this node, and any other user only their own. */
+/** CLIENT. An admin sees, unblocks and kills all connections of this node, and any other user only their own. */
 public final class ClientCommand {
+    private static final String NO_CACHING =
+            "ERR client-side caching is not supported, because no invalidations are sent; turn it off in the library";
+
     private ClientCommand() {}
 
     public static Result client(final Request request, final CommandContext context, final Result result) {
@@ -37,11 +40,59 @@ public final class ClientCommand {
             case "INFO" -> result.reply(replies -> replies.bulk(describe(context)));
             case "LIST" -> list(arguments, context, result);
             case "UNBLOCK" -> unblock(arguments, context);
+            case "KILL" -> ClientKill.kill(arguments, context);
+            case "NO-EVICT", "NO-TOUCH" -> {
+                // Nothing is ever evicted, neither a client nor a stream.
+                final boolean isValid =
+                        arguments.remaining() == 1 && (arguments.accept(Keyword.ON) || arguments.accept(Keyword.OFF));
+                yield isValid ? result.ok() : result.error(Errors.SYNTAX);
+            }
+            case "TRACKING" -> tracking(arguments, result);
+            case "CACHING" -> result.error(NO_CACHING);
             default -> result.error("ERR unknown subcommand '" + request.echo(1) + "' for 'client'");
         };
     }
 
-    private static boolean isVisible(final CommandContext other, final CommandContext context) {
+    /** With OPTIN, a client caches only after CLIENT CACHING, which is refused. */
+    private static Result tracking(final ArgumentCursor arguments, final Result result) {
+        final boolean isOn = arguments.accept(Keyword.ON);
+        arguments.require(isOn || arguments.accept(Keyword.OFF), Errors.SYNTAX);
+        boolean caches = isOn;
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.OPTIN)) {
+                caches = false;
+            } else if (arguments.accept(Keyword.REDIRECT, 1)) {
+                arguments.integer();
+            } else {
+                arguments.require(arguments.accept(Keyword.NOLOOP), NO_CACHING);
+            }
+        }
+        arguments.require(!caches, NO_CACHING);
+        return arguments.error() == null ? result.ok() : result.error(arguments.error());
+    }
+
+    /** Reads the argument of TYPE. */
+    static String type(final ArgumentCursor arguments) {
+        final String type = arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT);
+        arguments.require(
+                Set.of("normal", "pubsub", "master", "replica", "slave").contains(type),
+                "ERR Unknown client type '" + type + "'");
+        return type;
+    }
+
+    static String typeOf(final CommandContext client) {
+        return client.isSubscriber() ? "pubsub" : "normal";
+    }
+
+    static String userOf(final CommandContext client) {
+        return Objects.requireNonNullElse(client.auth().user(), "default");
+    }
+
+    static long ageSeconds(final CommandContext client) {
+        return TimeUnit.NANOSECONDS.toSeconds(client.consensus().nowNs() - client.openedNs());
+    }
+
+    static boolean isVisible(final CommandContext other, final CommandContext context) {
         return context.auth().permission() == Permission.ADMIN
                 || (Objects.equals(other.auth().user(), context.auth().user())
                         && other.auth().permission() == context.auth().permission());
@@ -49,12 +100,7 @@ public final class ClientCommand {
 
     private static Result list(final ArgumentCursor arguments, final CommandContext context, final Result result) {
         final Set<Long> ids = new HashSet<>();
-        final String type = arguments.accept(Keyword.TYPE, 1)
-                ? arguments.request().echo(arguments.skip()).toLowerCase(Locale.ROOT)
-                : "";
-        arguments.require(
-                Set.of("", "normal", "pubsub", "master", "replica", "slave").contains(type),
-                "ERR Unknown client type '" + type + "'");
+        final String type = arguments.accept(Keyword.TYPE, 1) ? type(arguments) : "";
         arguments.require(!arguments.hasNext() || arguments.accept(Keyword.ID, 1), Errors.SYNTAX);
         while (arguments.hasNext()) {
             ids.add(arguments.integer("ERR Invalid client ID"));
@@ -66,7 +112,7 @@ public final class ClientCommand {
         for (final CommandContext other : context.node().connections().values()) {
             if (isVisible(other, context)
                     && (ids.isEmpty() || ids.contains(other.connectionId()))
-                    && (type.isEmpty() || type.equals(other.isSubscriber() ? "pubsub" : "normal"))) {
+                    && (type.isEmpty() || type.equals(typeOf(other)))) {
                 final byte[] line = describe(other).getBytes(StandardCharsets.UTF_8);
                 lines.replies.bytes(new UnsafeBuffer(line), 0, line.length);
             }
@@ -85,13 +131,18 @@ public final class ClientCommand {
         final Command last = client.lastCommand();
         return "id=" + client.connectionId() + " addr=" + client.auth().address() + " name="
                 + client.name().replace(' ', '_')
-                + " age=" + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.openedNs()) + " idle="
+                + " age=" + ageSeconds(client) + " idle="
                 + TimeUnit.NANOSECONDS.toSeconds(nowNs - client.lastRequestNs())
                 + " flags=" + (flags.isEmpty() ? "N" : flags) + " db=0 cmd="
                 + (last == null ? "NULL" : last.lowerCaseName())
                 + " user="
-                + Objects.requireNonNullElse(client.auth().user(), "default").replace(' ', '_') + " resp="
-                + (client.replies().isResp3() ? 3 : 2) + "\n";
+                + userOf(client).replace(' ', '_') + " resp="
+                + (client.replies().isResp3() ? 3 : 2)
+                + " sub=" + (client.isSubscriber() ? Subscriptions.of(client).channelCount() : 0)
+                + " psub=" + (client.isSubscriber() ? Subscriptions.of(client).patternCount() : 0)
+                + " multi=" + (client.isInTransaction() ? client.transaction().queued() : -1)
+                // Libraries parse these figures of Redis' buffers.
+                + " qbuf=0 qbuf-free=0 argv-mem=0 obl=0 oll=0 omem=0 tot-mem=0\n";
     }
 
     /** The other connection uses the node's result meanwhile, so this takes a new one. */

@@ -69,6 +69,14 @@ public final class Subscriptions {
         return context.state(Subscriptions.class, Subscriptions::new);
     }
 
+    int channelCount() {
+        return channels.size();
+    }
+
+    int patternCount() {
+        return patterns.size();
+    }
+
     private boolean isEmpty() {
         return channels.isEmpty() && patterns.isEmpty();
     }

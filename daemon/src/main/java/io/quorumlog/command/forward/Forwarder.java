@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder implements LogListener {
     private static final long NONE = 0;
     private static final int TICKS_PER_TIMEOUT = 2;
+    private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT * NodeContext.FAILOVER_TIMEOUTS;
     /** Further sessions are closed when they become idle, because each takes memory on the leader. */
     private static final int MAX_IDLE_SESSIONS = 1024;
 
@@ -63,10 +64,18 @@ public final class Forwarder implements LogListener {
     private long framesSent;
     private long framesReceived;
 
+    /** No connection gives up before this. */
+    private long earliestExpiryTick;
+
     private long tickNs;
-    private int silentTicks;
-    /** A fresh read, which succeeds if the leader has a majority and this member's log keeps up. */
+    private long ticks;
+    private long lastSuccessTick = -MAX_SILENT_TICKS;
+    /** Like {@link #lastSuccessTick}, or when the first of the busy connections became so. */
+    private long probedTick;
+    /** A fresh read, which succeeds if the leader has a majority and this member's log and disk keep up. */
     private long probe = NONE;
+    /** What the disk must have stored for that; {@link #NONE} until the log has it. */
+    private long probeIndex = NONE;
 
     /** The seed for the IDs of channels and sessions must differ between members, and at every start. */
     public Forwarder(final NodeContext node, final ChannelTransport transport, final long seed) {
@@ -136,9 +145,21 @@ public final class Forwarder implements LogListener {
         if (busy++ == 0) {
             restartTimer();
         }
+        connection.expiryTick = ticks + MAX_SILENT_TICKS + (busy > 1 ? 1 : 0);
         if (connection.session != null && connection.session.isOutdated()) {
             endSession(connection);
         }
+    }
+
+    /** Leaves a connection only an election timeout, because its pipeline has waited already. */
+    void shortenWait(final OriginConnection connection) {
+        connection.expiryTick = Math.min(connection.expiryTick, ticks + TICKS_PER_TIMEOUT);
+        earliestExpiryTick = Math.min(earliestExpiryTick, connection.expiryTick);
+        requestProbe();
+    }
+
+    private void requestProbe() {
+        probe = probe <= 0 ? consensus.requestFreshRead() : probe;
     }
 
     void onIdle() {
@@ -248,7 +269,8 @@ public final class Forwarder implements LogListener {
                     onBarrier(index);
                 }
             } else if (session != null) {
-                restartTimer();
+                session.connection.expiryTick = ticks + MAX_SILENT_TICKS + 1;
+                session.connection.context.request().onLeaderReached();
                 wake(session.connection);
                 if (!session.receive(in, index)) {
                     closeChannel();
@@ -349,7 +371,9 @@ public final class Forwarder implements LogListener {
             connection.isQueuedToSend = false;
             if (connection.session == null && connection.parts.pinnedIndex() <= log.baseIndex()) {
                 connection.giveUp();
-            } else if (connection.forwarded > 0 && sessionOf(connection).send(out)) {
+            } else if (connection.forwarded > 0
+                    && !connection.endIfCanceled()
+                    && sessionOf(connection).send(out)) {
                 wantsToSend(connection);
             }
         }
@@ -367,33 +391,61 @@ public final class Forwarder implements LogListener {
     }
 
     private void restartTimer() {
-        silentTicks = 0;
-        probe = NONE;
+        restartProbe();
         tickNs = consensus.nowNs() + consensus.electionTimeoutNs() / TICKS_PER_TIMEOUT;
+    }
+
+    private void restartProbe() {
+        probedTick = ticks;
+        probe = NONE;
+        probeIndex = NONE;
+    }
+
+    /** The leader sends a reply that it does not log only once this member has stored what it rests on. */
+    private boolean hasProbeSucceeded() {
+        if (probeIndex == NONE && probe > 0 && consensus.freshRead() >= probe) {
+            probeIndex = log.commitIndex();
+        }
+        return probeIndex != NONE && (isOwnLeader || consensus.durableIndex() >= probeIndex) && hasAllMessages();
+    }
+
+    /** Each connection waits from its own first request or last reply, or from the last probe that succeeded. */
+    private void expireConnections() {
+        earliestExpiryTick = ticks + MAX_SILENT_TICKS;
+        forEachConnection(connection -> {
+            connection.expiryTick = Math.max(connection.expiryTick, lastSuccessTick + MAX_SILENT_TICKS);
+            if (connection.forwarded > 0 && ticks >= connection.expiryTick) {
+                connection.expiryTick = ticks + MAX_SILENT_TICKS;
+                connection.giveUp();
+            } else if (connection.forwarded > 0) {
+                earliestExpiryTick = Math.min(earliestExpiryTick, connection.expiryTick);
+            }
+        });
     }
 
     /** It counts ticks and not time, so that a pause of this process fails no request. */
     private void onTick() {
         tickNs = consensus.nowNs() + consensus.electionTimeoutNs() / TICKS_PER_TIMEOUT;
-        if (probe > 0 && consensus.freshRead() >= probe && hasAllMessages()) {
-            restartTimer();
+        if (hasProbeSucceeded()) {
+            restartProbe();
+            earliestExpiryTick = ticks + MAX_SILENT_TICKS;
+            lastSuccessTick = ticks;
         }
-        if (++silentTicks >= TICKS_PER_TIMEOUT * NodeContext.FAILOVER_TIMEOUTS) {
-            giveUp();
-            return;
+        final long silentTicks = ++ticks - probedTick;
+        if (silentTicks % MAX_SILENT_TICKS == 0) {
+            closeChannel();
         }
-        probe = probe <= 0 && silentTicks >= TICKS_PER_TIMEOUT ? consensus.requestFreshRead() : probe;
+        if (ticks >= earliestExpiryTick) {
+            expireConnections();
+        }
+        if (silentTicks >= TICKS_PER_TIMEOUT) {
+            requestProbe();
+        }
         if (opening != NONE) {
             transport.send(leader, ForwardMessage.OPEN, opening, 0);
         } else if (channel != NONE) {
             transport.send(leader, ForwardMessage.REQUESTS, channel, ++framesSent);
         }
-    }
-
-    private void giveUp() {
-        restartTimer();
-        closeChannel();
-        forEachConnection(OriginConnection::giveUp);
     }
 
     public long deadlineNs() {

@@ -15,6 +15,7 @@ import io.quorumlog.command.Outcome;
 import io.quorumlog.command.PendingReplies;
 import io.quorumlog.command.RequestPart;
 import io.quorumlog.command.reply.BlockingRead;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ final class OriginConnection implements Origin {
     private static final String STOPPING =
             "UNCERTAIN this node is shutting down before the command was decided: it may or may not take effect";
 
+    /** A script closes its sending side sooner than this after its last request, and still wants the messages. */
+    private static final long CANCELS_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     final CommandContext context;
     final KeptRequests requests;
     final PartHistory parts = new PartHistory();
@@ -37,6 +41,7 @@ final class OriginConnection implements Origin {
     // Owned by the forwarder.
     boolean isQueuedToSend;
     boolean isQueuedToWake;
+    long expiryTick;
 
     /** The number of the oldest request, from 0. */
     long answered;
@@ -57,7 +62,11 @@ final class OriginConnection implements Origin {
     /** In which this node has last run a request. */
     private long term;
 
-    private long failsFastUntilNs = Long.MIN_VALUE;
+    /** Whether the newest request with a long reply is a read with BLOCK 0. */
+    private boolean blocksForever;
+
+    /** Whether its client has left while it was waiting. */
+    private boolean isCanceled;
 
     OriginConnection(final Forwarder forwarder, final KeptRequests.Budget budget, final CommandContext context) {
         this.forwarder = forwarder;
@@ -85,6 +94,7 @@ final class OriginConnection implements Origin {
         context.request().restart();
         if (isLeader && !parts.has(answered + taken)) {
             term = consensus.term();
+            context.request().onLeaderReached();
             return null;
         }
         if (command == Command.EXEC) {
@@ -95,8 +105,10 @@ final class OriginConnection implements Origin {
         pending.addForwarded();
         forward(1);
         // The rest of a pipeline must not wait as long again.
-        if (consensus.nowNs() < failsFastUntilNs && consensus.reachableLeaderId() == 0 && forwarded == 1) {
+        if (forwarded == 1 && consensus.nowNs() >= context.sharedDeadlineNs()) {
             failAll(NO_LEADER);
+        } else if (context.sharedDeadlineNs() != Long.MAX_VALUE) {
+            forwarder.shortenWait(this);
         }
         return Outcome.TAKEN;
     }
@@ -132,6 +144,9 @@ final class OriginConnection implements Origin {
         arrivedNs = context.arrivedNs();
         unblock = context.mayBlock() ? Unblock.NO : Unblock.WITH_NULL;
         final boolean blocks = !(handler instanceof BlockingRead.Attempts read) || read.untilNs(0) > 0;
+        blocksForever =
+                handler instanceof BlockingRead.Attempts attempts && attempts.untilNs(arrivedNs) == Long.MAX_VALUE;
+        isCanceled = false;
         return KeptRequests.LONG_REPLY
                 | (blocks ? KeptRequests.BLOCKS : 0)
                 | (command == Command.XREADGROUP ? KeptRequests.GROUP_READ : 0);
@@ -193,6 +208,44 @@ final class OriginConnection implements Origin {
         return removeOldest();
     }
 
+    /** Whether the newest forwarded request is a blocked XREADGROUP that must not be sent, because nobody would get its messages. */
+    boolean withholdsNewest() {
+        return isCanceled && forwarded == taken && isNewestBlockedGroupRead() && !parts.has(answered + forwarded - 1);
+    }
+
+    private boolean isNewestBlockedGroupRead() {
+        return requests.lastIs(KeptRequests.GROUP_READ) && requests.lastIs(KeptRequests.BLOCKS);
+    }
+
+    /** Answers such a request once it is the only one, if the channel is open. Returns whether it has. */
+    boolean endIfCanceled() {
+        final boolean ends = forwarded == 1
+                && withholdsNewest()
+                && (session == null || session.sentRequests() == 0)
+                && pending.longReplies() == null;
+        if (ends) {
+            final boolean quits = quitsAtNull();
+            beginReply();
+            if (quits) {
+                quitWithoutReply();
+            } else {
+                context.replies().nullArray();
+            }
+        }
+        return ends;
+    }
+
+    /** Whether the oldest request gets a disconnect in place of a reply without messages. */
+    boolean quitsAtNull() {
+        return context.isDraining() && blocksForever && taken == 1 && isNewestBlockedGroupRead();
+    }
+
+    /** The client would take the reply to a later MULTI for the missing one. */
+    void quitWithoutReply() {
+        pending.release();
+        context.quit();
+    }
+
     /** Answers all forwarded requests with an error, because their outcome can't be learned in time. */
     void giveUp() {
         if (failAll(NO_LEADER)) {
@@ -247,7 +300,7 @@ final class OriginConnection implements Origin {
 
     /** A library tries another node only after a disconnect. */
     private void onGivenUp() {
-        failsFastUntilNs = consensus.nowNs() + consensus.electionTimeoutNs();
+        context.onWaitExpired();
         if (context.isLibrary()) {
             context.leave();
         }
@@ -271,6 +324,7 @@ final class OriginConnection implements Origin {
     @Override
     public boolean unblock(final boolean withError) {
         final boolean wasBlocked = isBlocked();
+        isCanceled |= unblock == Unblock.NO && !context.mayBlock() && consensus.nowNs() - arrivedNs >= CANCELS_AFTER_NS;
         unblock = withError ? Unblock.WITH_ERROR : Unblock.WITH_NULL;
         forwarder.wantsToSend(this);
         return wasBlocked;

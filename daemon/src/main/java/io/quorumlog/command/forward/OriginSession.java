@@ -6,6 +6,7 @@ import io.quorumlog.codec.ProtocolException;
 import io.quorumlog.codec.record.Segment;
 import io.quorumlog.codec.record.SegmentWriter;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
 import io.quorumlog.command.ReadMemory;
 import io.quorumlog.command.ReplyPlan;
 import io.quorumlog.command.RequestPart;
@@ -85,7 +86,7 @@ final class OriginSession {
             mustConfirm = false;
             out.session(id).begin(Segment.CONFIRM);
         }
-        while (released < connection.forwarded
+        while (released < connection.forwarded - (connection.withholdsNewest() ? 1 : 0)
                 && !endsWithLongReply
                 && context.pending().longReplies() == null) {
             endsWithLongReply = (KeptRequests.flagsAt(requests, releasedBytes) & KeptRequests.LONG_REPLY) != 0;
@@ -122,8 +123,13 @@ final class OriginSession {
             case Segment.REPLY -> {
                 final int start = in.remaining() > Integer.BYTES ? in.buffer().getInt(in.position(), LITTLE_ENDIAN) : 0;
                 wasRefused |= start == NOAUTH_START || start == NOPERM_START;
+                final boolean quits = connection.quitsAtNull() && isNull(in);
                 beginReply(index);
-                context.replies().bytes(in.buffer(), in.position(), in.remaining());
+                if (quits) {
+                    connection.quitWithoutReply();
+                } else {
+                    context.replies().bytes(in.buffer(), in.position(), in.remaining());
+                }
             }
             case Segment.END -> {
                 final ReplyPlan plan = takePlan().neededFrom(in.number());
@@ -143,11 +149,16 @@ final class OriginSession {
             }
             case Segment.REFUSED -> {
                 released = 0;
-                connection.failAll("OOM the leader has no heap for more connections; increase its -Xmx");
+                connection.failAll(Errors.REDIS_OOM + "the leader has no heap for more connections; increase its -Xmx");
             }
             default -> addPiece(in);
         }
         return true;
+    }
+
+    /** For the text of a reply to XREADGROUP, which is otherwise an error. */
+    private static boolean isNull(final Segment reply) {
+        return reply.remaining() > 0 && reply.buffer().getByte(reply.position()) != '-';
     }
 
     /** The leader knows this node's free memory only as of each request, so concurrent replies can exceed it. */

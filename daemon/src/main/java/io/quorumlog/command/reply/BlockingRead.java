@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * reconnect, so a library's connection is closed when another member leads.
  */
 public final class BlockingRead extends FreshReply {
-    public static final CommandError NO_MEMORY_FOR_DELIVERY =
-            CommandError.limit("OOM too many long replies are in progress; try again, or ask for fewer messages");
+    public static final CommandError NO_MEMORY_FOR_DELIVERY = CommandError.limit(
+            Errors.REDIS_OOM + "too many long replies are in progress; try again, or ask for fewer messages");
 
     /** An attempt's result when there are no messages. */
     public static final Result.Reply EMPTY = Replies::nullArray;
@@ -77,6 +77,7 @@ public final class BlockingRead extends FreshReply {
     private final Attempts attempts;
     private final boolean isGroup;
     private final Command command;
+    private final boolean blocksForever;
     private long untilNs;
     private long term;
     private boolean hasChangedParts;
@@ -98,6 +99,7 @@ public final class BlockingRead extends FreshReply {
         isGroup = command.is(CommandFlag.LEADER_ONLY);
         mayPark = isGroup;
         untilNs = attempts.untilNs(context.arrivedNs());
+        blocksForever = untilNs == NEVER;
         term = consensus.term();
     }
 
@@ -148,8 +150,10 @@ public final class BlockingRead extends FreshReply {
             ReplyStage.endBatch(command, result, context);
         }
         if (!isGroup && mayPark && (isEmpty || isRetry) && isTimeUp()) {
-            context.replies().nullArray();
-            cancel();
+            if (!quitIfDraining()) {
+                context.replies().nullArray();
+                cancel();
+            }
         } else if (isRetry && context.diskWait().isWaiting() && consensus.isLeader()) {
             reader().parkFor(context.diskWait(), result.changes() == 0);
         } else if (isRetry) {
@@ -192,7 +196,17 @@ public final class BlockingRead extends FreshReply {
     }
 
     private boolean closesOnFailover() {
-        return command == Command.XREADGROUP && context.isLibrary();
+        return (command == Command.XREADGROUP || blocksForever) && context.isLibrary();
+    }
+
+    @Override
+    void giveUp() {
+        if (closesOnFailover()) {
+            cancel();
+            context.quit();
+        } else {
+            super.giveUp();
+        }
     }
 
     @Override
@@ -216,7 +230,21 @@ public final class BlockingRead extends FreshReply {
         return !context.mayBlock() || consensus.nowNs() >= untilNs;
     }
 
+    /** Returns whether it has ended the connection in place of a reply without messages. */
+    private boolean quitIfDraining() {
+        if (!blocksForever || !context.isDraining()) {
+            return false;
+        }
+        cancel();
+        context.quit();
+        return true;
+    }
+
     private void answer(final Result result) {
+        if (result.value() == EMPTY && quitIfDraining()) {
+            ReplyStage.endBatch(command, result, context);
+            return;
+        }
         if (isGroup) {
             cancel();
             final boolean isSent = ReplyStage.sendToOrigin(result, context);
@@ -236,7 +264,9 @@ public final class BlockingRead extends FreshReply {
         attempts.onDecided(isCommitted);
         mayPark |= isCommitted;
         if (isCommitted && (!isEmpty || isTimeUp())) {
-            startWriting();
+            if (!isEmpty || !quitIfDraining()) {
+                startWriting();
+            }
         } else {
 
             attempt();
@@ -249,6 +279,9 @@ public final class BlockingRead extends FreshReply {
         electionStartNs = isServed ? NEVER : Math.min(electionStartNs, consensus.nowNs());
         final long electionDeadlineNs = isServed ? NEVER : context.failoverDeadlineNs(electionStartNs);
         if (!isServed && (consensus.reachableLeaderId() != 0 || consensus.nowNs() >= electionDeadlineNs)) {
+            if (consensus.nowNs() >= electionDeadlineNs) {
+                context.onWaitExpired();
+            }
             unpark();
             isLeaving = true;
             return;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 class FreshReply extends PlannedReply {
     static final String NO_MEMORY =
-            "OOM too many reads of many streams are in progress; try again, or name fewer streams";
+            Errors.REDIS_OOM + "too many reads of many streams are in progress; try again, or name fewer streams";
 
     private long planIndex;
     private long planTerm;
@@ -54,6 +54,7 @@ class FreshReply extends PlannedReply {
             onDecided(!isPlanLost());
         }
         if (awaitsCommit() && consensus.nowNs() >= giveUpNs()) {
+            context.onWaitExpired();
             giveUp();
         }
         super.resume();

@@ -148,7 +148,8 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         // The last of the disk space is for the commands that remove messages.
         final String diskError = context.consensus().diskError(DiskUse.MESSAGES, 0);
         if (diskError != null) {
-            return result.error(CommandError.limit(diskError)).atOnce();
+            return result.error(CommandError.limit(Errors.asRedisOom(diskError)))
+                    .atOnce();
         }
         final String wrongId = completeId(streams);
         if (wrongId != null) {
@@ -212,7 +213,7 @@ public final class AddCommand implements Handler, StreamOperations.NewMessage {
         }
         return streams.hasRoom(!exists)
                 ? null
-                : CommandError.limit("OOM " + streams.count() + " streams have filled table-bytes="
+                : CommandError.limit(Errors.REDIS_OOM + streams.count() + " streams have filled table-bytes="
                         + streams.tableLimitText() + "; delete streams, or raise the setting on all members");
     }
 

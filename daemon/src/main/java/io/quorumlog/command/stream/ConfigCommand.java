@@ -85,9 +85,9 @@ public final class ConfigCommand implements Handler {
     }
 
     static CommandError noRoom(final Streams streams) {
-        return CommandError.limit(
-                "OOM table-bytes=" + streams.tableLimitText() + " has no room for idempotent IDs; delete streams, lower"
-                        + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members");
+        return CommandError.limit(Errors.REDIS_OOM + "table-bytes=" + streams.tableLimitText()
+                + " has no room for idempotent IDs; delete streams, lower"
+                + " IDMP-DURATION or IDMP-MAXSIZE, or raise the setting on all members");
     }
 
     /** XINFO CONFIG, for the selected stream. */

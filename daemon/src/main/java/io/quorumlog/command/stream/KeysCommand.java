@@ -4,6 +4,7 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
+import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.LogView;
 import io.quorumlog.command.Outcome;
@@ -70,7 +71,7 @@ public final class KeysCommand implements Handler, BlockingRead.Attempts {
         count += page.size();
         if (names.isOverfull() || (cursor != 0 && context.node().readMemory().freeBytes() < 0)) {
             cursor = 0;
-            return result.error("OOM all replies in progress may take "
+            return result.error(Errors.REDIS_OOM + "all replies in progress may take "
                     + context.node().limits().readBytes() / RequestLimits.MIB + " MiB; use SCAN");
         }
         if (cursor != 0) {

@@ -6,6 +6,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
+import io.quorumlog.command.Errors;
 import io.quorumlog.command.RequestLimits;
 import io.quorumlog.command.reply.BlockingRead;
 import io.quorumlog.status.LevelMessages;
@@ -67,7 +68,7 @@ final class Lookups {
         return streams.hasRoom(isNew)
                 ? null
                 : CommandError.limit(
-                        "OOM streams and groups have filled table-bytes=" + streams.tableLimitText()
+                        Errors.REDIS_OOM + "streams and groups have filled table-bytes=" + streams.tableLimitText()
                                 + "; acknowledge messages, delete streams, groups or consumers, or raise the setting on all members");
     }
 
@@ -79,16 +80,17 @@ final class Lookups {
         final String limit = streams.allowsLargeGroups()
                 ? "table-bytes=" + streams.tableLimitText() + " is nearly full"
                 : "the limit is " + Groups.GUARANTEED_PENDING + " before LEVEL " + Level.VERSION_0_4;
-        return CommandError.limit("OOM the group has " + streams.groups().row().pending() + " pending messages, and "
-                + limit + "; acknowledge some with XACK");
+        return CommandError.limit(
+                Errors.REDIS_OOM + "the group has " + streams.groups().row().pending() + " pending messages, and "
+                        + limit + "; acknowledge some with XACK");
     }
 
     /** The error if there is no memory for a reply of this size; otherwise null. */
     static @Nullable CommandError memoryError(final long bytes, final CommandContext context) {
         final int most = context.node().limits().readBytes();
         if (bytes > most) {
-            return CommandError.limit("OOM apart from messages, a reply may take " + most / RequestLimits.MIB
-                    + " MiB; ask for fewer messages or streams");
+            return CommandError.limit(Errors.REDIS_OOM + "apart from messages, a reply may take "
+                    + most / RequestLimits.MIB + " MiB; ask for fewer messages or streams");
         }
         return context.hasRoomForReply(bytes) ? null : BlockingRead.NO_MEMORY_FOR_DELIVERY;
     }

@@ -127,6 +127,11 @@ abstract class StreamsRead implements Handler, BlockingRead.Attempts {
         return blockMs == NOT_BLOCKING ? arrivedNs : ReadOptions.blocksUntilNs(arrivedNs, blockMs);
     }
 
+    @Override
+    public boolean blocksForever() {
+        return blockMs == 0;
+    }
+
     /** Adds a stream's name. The array of its messages must follow. */
     ReplyPlan addStream(final UnsafeBuffer name, final ReplyPlan parts) {
         answeredStreams++;

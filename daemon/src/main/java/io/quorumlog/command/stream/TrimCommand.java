@@ -44,10 +44,12 @@ public final class TrimCommand implements Handler {
         final String diskError = context.consensus().diskError(DiskUse.UPDATES, 0);
         final boolean isSmall = excess > 0 && 2 * excess < streams.row().length();
         if (diskError != null && removal != null && !removal.isPlainTrim()) {
-            return result.error(CommandError.limit(diskError + "; until then, use XTRIM without DELREF or ACKED"));
+            return result.error(CommandError.limit(
+                    Errors.asRedisOom(diskError) + "; until then, use XTRIM without DELREF or ACKED"));
         }
         if (diskError != null && isSmall && smallTrims == SMALL_TRIMS) {
-            return result.error(CommandError.limit(diskError + "; until then, XTRIM must remove half of a stream"));
+            return result.error(CommandError.limit(
+                    Errors.asRedisOom(diskError) + "; until then, XTRIM must remove half of a stream"));
         }
         smallTrims = diskError == null ? 0 : smallTrims + (isSmall ? 1 : 0);
         if (removal != null) {

@@ -12,13 +12,17 @@ import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamRow;
 import org.jspecify.annotations.Nullable;
 
-/** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n] [KEEPREF|DELREF|ACKED]} of XADD and XTRIM. Trimming is always exact and complete. */
+/** The options {@code MAXLEN|MINID [=|~] threshold [LIMIT n] [KEEPREF|DELREF|ACKED]} of XADD and XTRIM. Trimming is exact, up to the limit. */
 final class TrimOptions {
     private final StreamId minId = new StreamId();
     private @Nullable Keyword strategy;
     private long maxLength;
     private boolean isApproximate;
     private long limit;
+
+    /** How many further messages LIMIT lets it remove. */
+    private long allowed;
+
     private long belowMinId;
     private Removal.@Nullable Mode mode;
 
@@ -92,6 +96,7 @@ final class TrimOptions {
 
     /** Reads what {@link #excess} needs. Returns false if that must wait for the next iteration. */
     boolean prefetch(final Request request, final CommandContext context) {
+        allowed = limit > 0 ? limit - context.request().total() : Long.MAX_VALUE;
         if (strategy == null || (strategy == Keyword.MAXLEN && (mode == null || mode == Removal.Mode.KEEPREF))) {
             return true;
         }
@@ -104,9 +109,9 @@ final class TrimOptions {
                 final long length = streams.row().length();
                 examined.set(context.request().examined);
                 isComplete = strategy == Keyword.MINID
-                        ? removal.trim(belowMinId, streams.row().trimmed + belowMinId, examined)
+                        ? removal.trim(Math.min(allowed, belowMinId), streams.row().trimmed + belowMinId, examined)
                         : removal.trim(
-                                length + (request.command() == Command.XADD ? 1 : 0) - maxLength,
+                                Math.min(allowed, length + (request.command() == Command.XADD ? 1 : 0) - maxLength),
                                 streams.row().trimmed + length,
                                 examined);
             }
@@ -116,7 +121,10 @@ final class TrimOptions {
 
     /** Adds the message that XADD is about to append to the last step, if it is beyond the threshold too. */
     void include(final StreamId id, final Removal step, final StreamRow stream) {
-        if (strategy == Keyword.MINID ? id.compare(minId) < 0 : stream.length() - step.messages() >= maxLength) {
+        if (step.messages() < allowed
+                && (strategy == Keyword.MINID
+                        ? id.compare(minId) < 0
+                        : stream.length() - step.messages() >= maxLength)) {
             step.trimOne(stream.trimmed + stream.length(), id);
         }
     }
@@ -132,6 +140,10 @@ final class TrimOptions {
 
     /** How many of the selected stream's oldest messages must be removed. */
     long excess(final Streams streams) {
+        return Math.min(allowed, beyondThreshold(streams));
+    }
+
+    private long beyondThreshold(final Streams streams) {
         if (strategy == Keyword.MINID) {
             // XADD has added its message since the prefetch.
             return streams.row().lastId().compare(minId) < 0 ? streams.row().length() : belowMinId;

@@ -1,5 +1,6 @@
 package io.quorumlog.command.stream;
 
+import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.ReplyPlan;
@@ -36,6 +37,9 @@ public final class XRead extends StreamsRead {
 
     private long seenVersion = NO_VERSION;
 
+    /** Messages that were added after this index are new to {@code $}, although this member may have them already. */
+    private long readIndex = Long.MAX_VALUE;
+
     public XRead(final CommandContext context) {
         super(context);
     }
@@ -57,7 +61,17 @@ public final class XRead extends StreamsRead {
         return bytes;
     }
 
-    /** Reads nothing from the log. */
+    @Override
+    public boolean needsReadIndex() {
+        return untilNs(0) > 0 && sources.stream().anyMatch(source -> source.start() == Start.AFTER_LAST);
+    }
+
+    @Override
+    public Result apply(final Request request, final CommandContext unused, final Result result) {
+        readIndex = needsReadIndex() ? context.request().readIndex() : readIndex;
+        return super.apply(request, context, result);
+    }
+
     @Override
     public Result poll(final Result result) {
         if (isSettled && seenVersion == streams.version()) {
@@ -82,6 +96,13 @@ public final class XRead extends StreamsRead {
             // In an empty stream, + waits for any message, whatever the last ID is.
             source.after()
                     .set(source.start() == Start.AFTER_LAST ? streams.row().lastId() : MessageRange.LOWEST);
+        }
+        if (!isSettled && source.start() == Start.AFTER_LAST) {
+            final long rank = tree.firstAddedAfter(readIndex);
+            if (rank < tree.end()) {
+                tree.find(rank);
+                source.after().set(tree.id()).decrement();
+            }
         }
         if (!tree.hasAfter(source.after())) {
             return null;

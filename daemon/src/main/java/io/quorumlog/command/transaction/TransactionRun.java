@@ -13,6 +13,7 @@ import io.quorumlog.command.ArgumentCursor;
 import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.CommandError;
 import io.quorumlog.command.DiskUse;
+import io.quorumlog.command.Errors;
 import io.quorumlog.command.Handler;
 import io.quorumlog.command.Keyword;
 import io.quorumlog.command.LogView;
@@ -142,7 +143,7 @@ final class TransactionRun implements Transaction.Run {
             final String noRoom = context.consensus().diskError(DiskUse.COPIES, 0);
             return noRoom == null
                     ? Outcome.AFTER_APPENDS_RESUME
-                    : abort(DISCARDED + noRoom + "; send deletions without MULTI");
+                    : abort(DISCARDED + Errors.asRedisOom(noRoom) + "; send deletions without MULTI");
         }
         appendIndex = batch.reserveSpills(transaction.spills());
         replies.replies.arrayHeader(requests.size());
@@ -234,7 +235,7 @@ final class TransactionRun implements Transaction.Run {
     private @Nullable Outcome awaitLog() {
         final String noRoom = context.consensus().diskError(DiskUse.UPDATES, 0);
         if (noRoom != null) {
-            return abort(DISCARDED + noRoom);
+            return abort(DISCARDED + Errors.asRedisOom(noRoom));
         }
         return context.consensus().acceptsAppends() && log.lastIndex() - log.commitIndex() < 4 * NODES_PER_SLICE
                 ? null
@@ -293,11 +294,11 @@ final class TransactionRun implements Transaction.Run {
                 ? context.consensus().diskError(DiskUse.UPDATES, batch.batchBytes())
                 : null;
         if (noRoom != null) {
-            return abort(DISCARDED + noRoom);
+            return abort(DISCARDED + Errors.asRedisOom(noRoom));
         }
         final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
         if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
-            return abort("too many long replies are in progress; try again");
+            return abort(DISCARDED + Errors.REDIS_OOM + "too many long replies are in progress; try again");
         }
         final RemoteClient remote = context.remote();
         if (remote != null) {

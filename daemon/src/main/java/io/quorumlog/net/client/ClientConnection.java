@@ -518,6 +518,11 @@ public final class ClientConnection extends Connection implements ReplyOutput {
     }
 
     @Override
+    public void disconnect() {
+        close();
+    }
+
+    @Override
     public void onWritten() {
         if (!output.isEmpty()) {
             lastMovedNs = clients.nowNs();

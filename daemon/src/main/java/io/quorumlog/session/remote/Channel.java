@@ -60,6 +60,9 @@ final class Channel {
                 open(id, in);
             } else if (session != null && in.type() == Segment.CLOSE) {
                 sessions.remove(id);
+                if (session.isSending()) {
+                    directReplies.remove(session); // The origin's disk may hang, and then the queue does not move.
+                }
                 session.close();
             } else if (session != null) {
                 session.receive(in);

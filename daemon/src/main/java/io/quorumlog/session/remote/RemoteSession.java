@@ -295,6 +295,10 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
                 && Math.min(context.log().commitIndex(), originIndex) >= index;
     }
 
+    boolean isSending() {
+        return state == State.SENDING;
+    }
+
     /** Adds a segment of that reply to a frame. Returns whether nothing is left to send. */
     boolean send(final SegmentWriter out) {
         if (state == State.SENDING && encode(out)) {

@@ -1,5 +1,6 @@
 package io.quorumlog.stream.index;
 
+import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.format.ReadPending;
 import io.quorumlog.raft.Invariant;
 import java.util.Arrays;
@@ -105,6 +106,34 @@ public final class StreamTree {
             }
             list = node(list.index(slot), Math.max(first, rank), order == 0);
         }
+    }
+
+    /** The rank of the first live message that a client has added after a log index, or {@link #end()}. */
+    public long firstAddedAfter(final long logIndex) {
+        // A node follows its messages in the log.
+        if (first == end || logIndex == Long.MAX_VALUE || root.index(root.size() - 1) <= logIndex) {
+            return end;
+        }
+        long high = end;
+        long step = 1;
+        for (; high - step >= first && isAddedAfter(high - step, logIndex); step *= 2) {
+            high -= step;
+        }
+        for (long low = Math.max(first, high - step + 1); low < high; ) {
+            final long middle = (low + high) >>> 1;
+            if (isAddedAfter(middle, logIndex)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return high;
+    }
+
+    /** The cleaner gives old messages new indexes. */
+    private boolean isAddedAfter(final long rank, final long logIndex) {
+        final long index = find(rank);
+        return index > logIndex && reader.message(index, false).kind() == RecordKind.MESSAGE;
     }
 
     /** The log index of the live message with this rank. Its ID is then in {@link #id()}. */

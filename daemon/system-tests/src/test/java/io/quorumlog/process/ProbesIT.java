@@ -155,7 +155,7 @@ final class ProbesIT {
 
     @Test
     @Tag("faults")
-    void aNodeWhoseDiskHangsIsLiveAndReadyByItsLeader() throws Exception {
+    void aNodeWhoseDiskHangsIsLiveButNotReady() throws Exception {
         cluster.withShortElectionTimeout();
         SystemCallFaults.assumePossible();
         final int leader = startAll();
@@ -166,7 +166,7 @@ final class ProbesIT {
                     cluster.node(leader), SystemCallFaults.FLUSHES_AND_WRITES, SystemCallFaults.HANGS)) {
                 ProcessCluster.untilTrue("another leader", () -> cluster.leader() != leader && cluster.leader() != 0);
 
-                awaitAnswer(leader, "/health/ready", new Answer(200, "ready"));
+                awaitAnswer(leader, "/health/ready", new Answer(503, "catching up"));
                 assertEquals(new Answer(200, "live"), ask(leader, "/health/live"));
                 assertEquals(0, value(metrics(leader), "quorumlog_role{role=\"leader\"}"));
 
