@@ -15,17 +15,25 @@ metadata:
   name: recovery
 spec:
   terminationGracePeriodSeconds: 1
-  securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 10001
+    runAsGroup: 10001
+    fsGroup: 10001
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
   containers:
     - name: node
       image: registry.example.com/quorumlog:0.5.0
       command: [sleep, infinity]
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts:
         - {name: data, mountPath: /data}
         - {name: backup, mountPath: /backup}
     - name: client
       image: registry.example.com/quorumlog-client:0.5.0
       command: [sleep, infinity]
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumeMounts:
         - {name: backup, mountPath: /backup}
   volumes:
