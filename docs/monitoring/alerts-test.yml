@@ -515,6 +515,27 @@ tests:
       - eval_time: 21m
         alertname: QuorumlogTableNearlyFull
 
+  - name: A backup becomes overdue and is taken, while one member is behind
+    interval: 1m
+    input_series:
+      - series: quorumlog_last_backup_age_seconds{job="quorumlog", instance="node1:7500"}
+        values: "129000+60x20 0+60x10"
+      - series: quorumlog_last_backup_age_seconds{job="quorumlog", instance="node2:7500"}
+        values: "200000+60x30"
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: QuorumlogBackupOverdue
+      - eval_time: 18m
+        alertname: QuorumlogBackupOverdue
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: quorumlog
+            exp_annotations:
+              summary: The last backup of quorumlog is more than 36 hours old
+      - eval_time: 25m
+        alertname: QuorumlogBackupOverdue
+
   - name: One group lags through a failover and catches up, one never acknowledges, and one has a short burst
     interval: 1m
     input_series:

@@ -134,6 +134,15 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full or will fill within four hours; a full disk stops the node"
 
+      - alert: QuorumlogBackupOverdue
+        # Compaction waits for 48 hours. A member that is behind may not know the last backup.
+        expr: min by (job) (quorumlog_last_backup_age_seconds) > 36 * 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last backup of {{ $labels.job }} is more than 36 hours old"
+
       - alert: QuorumlogTableNearlyFull
         # New streams are refused at 87.5%.
         expr: quorumlog_table_bytes / quorumlog_table_limit_bytes > 0.75

@@ -30,6 +30,9 @@ public interface Admin {
     /** Like {@link #raiseLevel}, for the compaction mode. */
     long setCompaction(Compaction mode);
 
+    /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */
+    boolean recordBackup(long index, boolean isDone);
+
     /**
      * Timestamp of the first client entry there is; {@link NodeStatus#UNKNOWN} if there is none, or it can't be read. May
      * look into an old file, but only once for each first index.

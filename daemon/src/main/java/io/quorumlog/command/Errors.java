@@ -31,6 +31,8 @@ public final class Errors {
     public static final String UNCONFIRMED_LEADER = "NOLEADER this node could not confirm that it leads; try again";
 
     // Applications compare these with the texts of Redis.
+    public static final String READ_ONLY =
+            "READONLY this node was started with read-only=true, so it accepts no changes";
     public static final String SYNTAX = "ERR syntax error";
     public static final String INVALID_INTEGER = "ERR value is not an integer or out of range";
     public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";

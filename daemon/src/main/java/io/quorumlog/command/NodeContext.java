@@ -17,6 +17,9 @@ public final class NodeContext {
 
     public final BackupPin backupPin = new BackupPin();
 
+    /** The setting {@code read-only}. */
+    public boolean isReadOnly;
+
     private final Ports ports;
     private final DiskReads reads;
     private final RequestCache.Memory requestCaches;

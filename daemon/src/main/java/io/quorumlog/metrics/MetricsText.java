@@ -172,6 +172,13 @@ public final class MetricsText {
                                 && status.space().releasedBy().isEmpty()
                         ? 1
                         : 0);
+        if (status.space().backupAgeMs() != NodeStatus.UNKNOWN) {
+            single(
+                    "last_backup_age_seconds",
+                    GAUGE,
+                    "Time since the last backup.",
+                    status.space().backupAgeMs() / 1000);
+        }
     }
 
     private void retention(final ReplicaFigures replica, final NodeStatus status) {

@@ -236,7 +236,7 @@ final class Node {
             final EventLoop events,
             final TableMemory tableMemory,
             final TraceFile trace)
-            throws IOException {
+            throws IOException, CannotStartException {
         final FlushThread flushThread =
                 new FlushThread(opened, !config.isFsync(), events::wakeUp, this::onFlushFailure);
         final Replica replica = assembly.startReplica(

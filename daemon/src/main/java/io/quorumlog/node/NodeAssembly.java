@@ -62,7 +62,14 @@ final class NodeAssembly {
             final TraceFile trace,
             final Runnable onDiskFull,
             final IntConsumer onRemoved)
-            throws IOException {
+            throws IOException, CannotStartException {
+        if (config.isReadOnly() && (log.lastIndex() == 0 || log.membership().size() > 1)) {
+            throw new CannotStartException(
+                    "read-only=true needs the data of a cluster of one member, but " + config.dataDir()
+                            + (log.lastIndex() == 0 ? " is empty" : " has several members")
+                            + "; make such a directory with --restore",
+                    null);
+        }
         final SecureRandom random = new SecureRandom();
         final SplittableRandom timeouts = new SplittableRandom(random.nextLong());
         final Replica replica = new Replica(
@@ -77,6 +84,7 @@ final class NodeAssembly {
                         tableMemory,
                         config.initialCompaction(),
                         config.forwardMode(),
+                        config.isReadOnly(),
                         onDiskFull,
                         onRemoved,
                         new PeersFile(config.dataDir()),

@@ -36,6 +36,7 @@ record NodeEnvironment(
         TableMemory tableMemory,
         Compaction initialCompaction,
         ForwardMode forwardMode,
+        boolean isReadOnly,
         Runnable stopForFullDisk,
         IntConsumer stopForRemoval,
         PeersFile peers,

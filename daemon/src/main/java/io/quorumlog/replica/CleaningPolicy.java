@@ -10,6 +10,7 @@ import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.stream.cleaner.LogSamples;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -26,6 +27,7 @@ final class CleaningPolicy {
     private static final long ERASING_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(4) >> 20;
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long URGENT_RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Raft raft;
@@ -35,6 +37,8 @@ final class CleaningPolicy {
     private final Cleaner cleaner;
     private final Retention retention;
     private final MemberCapacity capacity;
+    private final BackupHold backupHold;
+    private final Consumer<String> warnings;
     private final DiskWait samplesRead;
     private final Runnable updateSamples = this::updateSamples;
     private boolean areSamplesCurrent;
@@ -48,6 +52,7 @@ final class CleaningPolicy {
     private long activeNs;
     private long erasedBefore;
     private long nextErasureNs;
+    private long nextWarningNs;
 
     CleaningPolicy(
             final Raft raft,
@@ -57,7 +62,12 @@ final class CleaningPolicy {
             final Cleaner cleaner,
             final Retention retention,
             final MemberCapacity capacity,
+            final BackupHold backupHold,
+            final Consumer<String> warnings,
             final long nowNs) {
+        this.backupHold = backupHold;
+        this.warnings = warnings;
+        nextWarningNs = nowNs;
         this.raft = raft;
         this.log = log;
         samplesRead = new DiskWait(log.reader().reads());
@@ -130,7 +140,8 @@ final class CleaningPolicy {
         final long trimmed = log.firstIndex();
         final boolean isLow = capacity.lowMember() != null;
         final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
-        final long limit = compacts ? firstPlain() : trimmed;
+        final long held = Math.max(trimmed, backupHold.firstIndex());
+        final long limit = !compacts ? trimmed : mustGiveWay(held, nowNs) ? firstPlain() : Math.min(held, firstPlain());
         // retain-free-bytes trims a file at a time, and goes on to the garbage after it.
         final long worthwhile =
                 Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit, false));
@@ -163,10 +174,26 @@ final class CleaningPolicy {
                 || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
             return;
         }
+        if (end > held && nowNs >= nextWarningNs) {
+            nextWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept("compaction deletes entries that the last backup lacks, because the disk of member "
+                    + capacity.limiting(DiskUse.MESSAGES).member + " is nearly full. A deletion before entry " + end
+                    + " may be impossible to undo. Take a backup now, and then more often, or add disk space");
+        }
         stepEnd = end;
         isStepOpen = true;
         isErasing = end > worthwhile;
         cleaner.start(end);
+    }
+
+    /** Whether writes would soon be refused, although what the backup does not need has been cleaned and deleted. */
+    private boolean mustGiveWay(final long held, final long nowNs) {
+        return held != BackupHold.NONE
+                && capacity.room(DiskUse.MESSAGES) < capacity.fileBytes()
+                && (stepEnd > backupHold.firstIndex()
+                        || (nowNs - activeNs >= RETRY_NS
+                                && (capacity.room(DiskUse.MESSAGES) < 0
+                                        || Math.min(held, bestEnd(held, false)) <= log.releasedBefore())));
     }
 
     /** The next entry of a full follower that a snapshot would free; 0 if there is none. */

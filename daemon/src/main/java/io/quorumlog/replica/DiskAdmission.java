@@ -118,10 +118,14 @@ final class DiskAdmission {
                                 + (advice.isEmpty() ? "" : ", and then " + advice));
     }
 
-    NodeStatus.Space space() {
+    NodeStatus.Space space(final long backupAgeMs) {
         final long garbage = Math.min(log.bytes(), samples.garbageBytes());
         return new NodeStatus.Space(
-                log.compaction().toString(), log.bytes() - garbage, garbage, isSpaceHeld() ? command() : "");
+                log.compaction().toString(),
+                log.bytes() - garbage,
+                garbage,
+                isSpaceHeld() ? command() : "",
+                backupAgeMs);
     }
 
     /** Where cleaning would be worthwhile beyond the trim point; 0 if nowhere. */

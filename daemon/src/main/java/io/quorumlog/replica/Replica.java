@@ -203,11 +203,24 @@ public final class Replica implements ReplicaPort {
         final StreamSweeper sweeper = new StreamSweeper(raft, log, table, streams, surroundings::onMessagesMissing);
         final Cleaner cleaner = new Cleaner(raft, log, table, proposer, streams, sweeper);
         final LogSamples samples = new LogSamples(log, table, proposer, streams);
-        final CleaningPolicy cleaning =
-                new CleaningPolicy(raft, log, streams, samples, cleaner, retention, capacity, nowNs);
+        final BackupHold backupHold = new BackupHold(log, table.rows(), proposer, streams);
+        final CleaningPolicy cleaning = new CleaningPolicy(
+                raft,
+                log,
+                streams,
+                samples,
+                cleaner,
+                retention,
+                capacity,
+                backupHold,
+                surroundings::onRetentionWarning,
+                nowNs);
         final DiskAdmission disks =
                 new DiskAdmission(log, samples, cleaning, capacity, surroundings::onRetentionWarning, nowNs);
-        retention.withStreams(samples::copiedBytes, () -> capacity.hasStreams() && !capacity.haveOthersRoom());
+        retention.withStreams(
+                samples::copiedBytes,
+                () -> capacity.hasStreams() && !capacity.haveOthersRoom(),
+                backupHold::firstIndex);
         final Checkpointer checkpointer =
                 new Checkpointer(raft, log, table, proposer, surroundings::onTableLost, sweeper::oldestLiveIndex);
 
@@ -228,6 +241,7 @@ public final class Replica implements ReplicaPort {
                 proposer,
                 streams,
                 disks,
+                backupHold,
                 membershipChanges);
         sessions = new Sessions(
                 new Ports(consensus, new ReplicaLogView(log, raft), admin, proposer, writers, streams),
@@ -237,6 +251,7 @@ public final class Replica implements ReplicaPort {
                         HANDOVER_TIMEOUTS * config.electionTimeoutNs(),
                         table.limits().allowsLargeRequests() ? RequestLimits.LARGE : RequestLimits.SMALL));
         sessions.setPolicy(surroundings.accessPolicy());
+        sessions.node().isReadOnly = surroundings.isReadOnly();
         status.sessions(sessions);
         forwarding = new Forwarding(config, raft, sessions, transport, surroundings, nowNs);
         log.listen(LogListener.both(table, forwarding.origin));
@@ -258,7 +273,7 @@ public final class Replica implements ReplicaPort {
                 deliveryTimes,
                 config.electionTimeoutNs());
         streams.groups().beforeSearch(outages::update);
-        tasks = List.of(
+        final List<BackgroundTask> allTasks = List.of(
                 now -> outages.update(),
                 deliveryTimes,
                 new DeletionMarkSweeper(raft, table.rows(), proposer, streams),
@@ -290,6 +305,13 @@ public final class Replica implements ReplicaPort {
                 reading.apply(lags),
                 now -> levels.onIteration(raft, retention, now),
                 membershipChanges::onIteration);
+        tasks = surroundings.isReadOnly()
+                ? List.of(reading.apply(lags), reading.apply(now -> {
+                    if (table.awaitsRepair()) {
+                        sweeper.onIteration(now); // Otherwise the streams of a damaged log could never be read.
+                    }
+                }))
+                : allTasks;
         followMembership();
     }
 
@@ -322,7 +344,7 @@ public final class Replica implements ReplicaPort {
         consensus.time(now);
         sessions.node().onIteration();
         capacity.update(raft, streams, retention.limits().freeBytes(), now);
-        streams.time(wallClockMs, isLeader() && retention.trustsClock(now, wallClockMs));
+        streams.time(wallClockMs, isLeader() && !surroundings.isReadOnly() && retention.trustsClock(now, wallClockMs));
         outages.update();
         sessions.setPolicy(surroundings.accessPolicy());
     }

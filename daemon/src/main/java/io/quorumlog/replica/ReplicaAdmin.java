@@ -30,6 +30,7 @@ record ReplicaAdmin(
         Proposer proposer,
         Streams streams,
         DiskAdmission disks,
+        BackupHold backupHold,
         MembershipChanges changes)
         implements Admin {
     @Override
@@ -50,6 +51,12 @@ record ReplicaAdmin(
         onSpaceReleased();
         proposer.endBatch();
         return consensus.answerOf(levels.setCompaction(raft, consensus.level(), mode));
+    }
+
+    @Override
+    public boolean recordBackup(final long index, final boolean isDone) {
+        onSpaceReleased();
+        return isDone ? backupHold.onDone(index) : backupHold.onStart(index);
     }
 
     @Override
@@ -77,7 +84,7 @@ record ReplicaAdmin(
 
     @Override
     public NodeStatus status() {
-        return report.of(consensus, streams, disks.space());
+        return report.of(consensus, streams, disks.space(backupHold.lastBackupAgeMs()));
     }
 
     @Override

@@ -89,6 +89,11 @@ public interface ReplicaEnvironment {
         return Compaction.OFF;
     }
 
+    /** Whether this only member refuses changes, and makes none of its own. */
+    default boolean isReadOnly() {
+        return false;
+    }
+
     default ForwardMode forwardMode() {
         return ForwardMode.OFF;
     }

@@ -52,6 +52,7 @@ final class Retention {
     private boolean isWaiting;
     private long commandedBefore;
     private LongSupplier copiedBytes = () -> 0;
+    private LongSupplier heldForBackup = () -> BackupHold.NONE;
     private BooleanSupplier mayStayFull = () -> false;
     private long nextCheckNs;
     private long cleanedFirstIndex;
@@ -103,8 +104,10 @@ final class Retention {
     /**
      * @param copied what the cleaner has written to the untrimmed log
      * @param staysWhenFull whether a command can free this member's full disk, and no other member could do its job
+     * @param held see {@link BackupHold#firstIndex}
      */
-    void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull) {
+    void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull, final LongSupplier held) {
+        heldForBackup = held;
         copiedBytes = copied;
         mayStayFull = staysWhenFull;
     }
@@ -117,8 +120,11 @@ final class Retention {
     /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
     boolean mustErase() {
         // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
-        return !peers.mostGenerous().isLimited()
-                || commandedBefore > log.releasedBefore()
+        return !peers.mostGenerous().isLimited() || hasTrimmedContent();
+    }
+
+    private boolean hasTrimmedContent() {
+        return commandedBefore > log.releasedBefore()
                 || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
                 || log.hasTrimmedEntries();
     }
@@ -271,7 +277,9 @@ final class Retention {
         if (nowNs < cleanupNs || first <= 1 || first != log.firstIndex()) {
             return;
         }
-        final long next = log.nextReadableIndex(unreadableBefore);
+        // After compaction, the next backup needs the cluster's own entries too.
+        final long held = hasTrimmedContent() ? BackupHold.NONE : Math.max(first, heldForBackup.getAsLong());
+        final long next = Math.min(held, log.nextReadableIndex(unreadableBefore));
         if (next > unreadableBefore && next <= raft.commitIndex()) {
             // The search may have paused. A trim into the middle of a checkpoint would cause another one, for ever.
             unreadableBefore = next;

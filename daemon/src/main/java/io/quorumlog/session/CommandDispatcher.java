@@ -2,6 +2,7 @@ package io.quorumlog.session;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.command.Admission;
 import io.quorumlog.command.ArgumentCursor;
@@ -85,7 +86,17 @@ final class CommandDispatcher {
             return Errors.wrongNumberOfArguments(command);
         }
         final String denial = context.auth().refusal(command, request.argumentCount());
-        return denial != null ? denial : Subcommands.error(command, request);
+        if (denial != null) {
+            return denial;
+        }
+        return context.node().isReadOnly && changes(command, request)
+                ? Errors.READ_ONLY
+                : Subcommands.error(command, request);
+    }
+
+    private static boolean changes(final Command command, final Request request) {
+        final Permission needed = command.permission(request.argumentCount());
+        return needed == Permission.APPEND || (needed == Permission.ADMIN && command != Command.RECORDS);
     }
 
     /** Starts the reply to a request whose text is too long to buffer. */

@@ -21,6 +21,7 @@ import io.quorumlog.command.compat.HelloCommand;
 import io.quorumlog.command.compat.SentinelCommands;
 import io.quorumlog.command.compat.Subscriptions;
 import io.quorumlog.command.log.AppendCommands;
+import io.quorumlog.command.log.BackupCommand;
 import io.quorumlog.command.log.ReadCommand;
 import io.quorumlog.command.log.RecordsCommand;
 import io.quorumlog.command.stream.AckCommand;
@@ -98,6 +99,7 @@ final class Handlers {
             case WRITER, WRITEREND, OUTCOME -> new WriterCommands();
             case READ, TAIL -> read;
             case RECORDS -> records;
+            case BACKUP -> new BackupCommand();
             case XADD -> add;
             case XACK -> acknowledge;
             case XTRIM -> trim;

@@ -25,7 +25,8 @@ public final class ErrorCounts {
             "OOM",
             "NOGROUP",
             "BUSYGROUP",
-            "UNBLOCKED");
+            "UNBLOCKED",
+            "READONLY");
 
     private final long[] counts = new long[CODES.size()];
 

@@ -116,8 +116,10 @@ public record NodeStatus(
      * An estimate of what the log's bytes are needed for.
      *
      * @param releasedBy the command without which the reclaimable bytes stay; empty if none is needed
+     * @param backupAgeMs the time since the last backup; {@link #UNKNOWN} if there is none
      */
-    public record Space(String compaction, long liveBytes, long reclaimableBytes, String releasedBy) {}
+    public record Space(
+            String compaction, long liveBytes, long reclaimableBytes, String releasedBy, long backupAgeMs) {}
 
     /** The retention limits in effect; 0 where a setting deletes nothing. */
     public record Limits(long bytes, long ms, long freeBytes) {}

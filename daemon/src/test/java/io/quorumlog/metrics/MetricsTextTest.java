@@ -221,7 +221,7 @@ class MetricsTextTest {
                 role.equals("leader")
                         ? new NodeStatus.Table(12, 1300, 14_000)
                         : new NodeStatus.Table(NodeStatus.UNKNOWN, NodeStatus.UNKNOWN, 14_000),
-                new NodeStatus.Space("auto", 1000, 234, ""),
+                new NodeStatus.Space("auto", 1000, 234, "", 5000),
                 2,
                 3,
                 4,

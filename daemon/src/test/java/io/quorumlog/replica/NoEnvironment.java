@@ -22,7 +22,8 @@ record NoEnvironment(
         TableLimits tableLimits,
         List<String> audits,
         AtomicReference<AccessPolicy> policy,
-        Compaction initialCompaction)
+        Compaction initialCompaction,
+        boolean isReadOnly)
         implements ReplicaEnvironment {
     NoEnvironment(
             final boolean connected,
@@ -38,7 +39,12 @@ record NoEnvironment(
                 limits,
                 audits,
                 new AtomicReference<>(AccessPolicy.OPEN),
-                initialCompaction);
+                initialCompaction,
+                false);
+    }
+
+    NoEnvironment withReadOnly(final boolean value) {
+        return new NoEnvironment(connected, diskSpace, notices, tableLimits, audits, policy, initialCompaction, value);
     }
 
     NoEnvironment(

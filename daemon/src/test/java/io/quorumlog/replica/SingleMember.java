@@ -46,6 +46,9 @@ final class SingleMember {
     /** Takes effect at the next restart. */
     ReplicaConfig.Retained retained = ReplicaConfig.Retained.ALL;
 
+    /** Takes effect at the next restart. */
+    boolean isReadOnly;
+
     private final TableLimits limits;
     private final List<ReplicaClient> clients = new ArrayList<>();
     private long nowNs;
@@ -105,7 +108,8 @@ final class SingleMember {
                 7,
                 "test",
                 "fsync");
-        final NoEnvironment environment = new NoEnvironment(true, disk, notices, limits, audits, Compaction.OFF);
+        final NoEnvironment environment =
+                new NoEnvironment(true, disk, notices, limits, audits, Compaction.OFF).withReadOnly(isReadOnly);
         replica = new Replica(config, log, new NoPeers(), bound -> 0, environment, null, nowNs);
         replica.sessions().node().setForwardMode(ForwardMode.ON);
         clients.clear();

@@ -121,6 +121,7 @@ class ClientSessionAuthTest {
             Command.TRIM,
             Command.FLUSHDB,
             Command.RECORDS,
+            Command.BACKUP,
             Command.FLUSHALL);
 
     private final FakeLog log = new FakeLog().withoutWriters().entry(1, "a").commit(1);

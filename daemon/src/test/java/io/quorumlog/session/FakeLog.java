@@ -237,6 +237,11 @@ public class FakeLog implements Consensus, LogView, Admin {
     }
 
     @Override
+    public boolean recordBackup(final long index, final boolean isDone) {
+        return false; // BACKUP is tested with real replicas.
+    }
+
+    @Override
     public long firstTimestampMs() {
         return firstIndex() > last ? NodeStatus.UNKNOWN : TIMESTAMP_MS + firstIndex();
     }
@@ -459,7 +464,7 @@ public class FakeLog implements Consensus, LogView, Admin {
                 new NodeStatus.Retained(
                         5_000_000, 0, 9, new NodeStatus.Limits(6_000_000, 0, 8), true, 77_000_000, "member 3"),
                 new NodeStatus.Table(12, 1300, 14_000),
-                new NodeStatus.Space("auto", 1000, 234, ""),
+                new NodeStatus.Space("auto", 1000, 234, "", NodeStatus.UNKNOWN),
                 7,
                 8,
                 9,

@@ -52,6 +52,7 @@ class StatusReportTest {
             live_bytes:1000
             reclaimable_bytes:234
             reclaim_with:
+            last_backup_age_ms:
             """;
     private static final String TRAFFIC = """
             # Traffic

@@ -232,6 +232,11 @@ public enum Command {
             .first("from")
             .needs(Permission.ADMIN)
             .help("from [OFFSET n] [FRESH]", "returns committed log records, for a backup")),
+    BACKUP(arguments(2, 2)
+            .level(Level.VERSION_0_5)
+            .needs(Permission.ADMIN)
+            .flags(LEADER_ONLY)
+            .help("START|DONE index", "makes compaction keep the entries from an index on, for the next backup")),
     HELP(arguments(0, 0).flags(IN_CLI).help("", "shows this help")),
     COMMAND(arguments(0, ANY).help("[DOCS ...]", "returns an empty array, for redis-cli")),
     CLIENT(arguments(1, ANY)

@@ -169,6 +169,7 @@ final class StatusReport {
         key("live_bytes").append(status.space().liveBytes());
         key("reclaimable_bytes").append(status.space().reclaimableBytes());
         key("reclaim_with").append(status.space().releasedBy());
+        key("last_backup_age_ms").append(known(status.space().backupAgeMs()));
     }
 
     private void traffic() {

@@ -76,6 +76,10 @@ public enum Setting {
             "on",
             "on (forwards stream commands to the leader, and repeats them after a failover), off (answers NOTLEADER) or"
                     + " as-master (like on, and ROLE, HELLO and INFO say master on every node)"),
+    READ_ONLY(
+            "BOOLEAN",
+            "false",
+            "true: refuse changes, and run no expiry, retention, compaction or policy; for a single node with a restored backup"),
     MAX_LEVEL(
             "LEVEL",
             Integer.toString(Level.NEWEST),

@@ -82,6 +82,7 @@ public final class SettingsReader {
                         .get(choice(Setting.INITIAL_COMPACTION, "off", "auto", "on")),
                 List.of(ForwardMode.ON, ForwardMode.OFF, ForwardMode.AS_MASTER)
                         .get(choice(Setting.FORWARD, "on", "off", "as-master")),
+                isReadOnly(cluster),
                 new ReplicaConfig.Retained(
                         limit(Setting.RETAIN_BYTES, Units.SIZE, NodeConfig.MIN_RETAIN_BYTES),
                         limit(Setting.RETAIN_MS, Units.DURATION, NodeConfig.MIN_RETAIN_MS),
@@ -93,6 +94,14 @@ public final class SettingsReader {
                 clients(),
                 choice(Setting.IDLE, "backoff", "spin") == 1,
                 values.get(Setting.TRACE) == null ? null : path(Setting.TRACE, "a file"));
+    }
+
+    private boolean isReadOnly(final ClusterSpec cluster) {
+        final boolean isReadOnly = choice(Setting.READ_ONLY, "false", "true") == 1;
+        if (isReadOnly && cluster.members().size() > 1) {
+            throw invalid(Setting.READ_ONLY, "is only for a cluster of one member, such as a restored backup");
+        }
+        return isReadOnly;
     }
 
     private long tableBytes() {
