@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -29,15 +31,14 @@ public record Chain(Path directory, String clusterId, long completeIndex, long c
      */
     public record Part(long firstIndex, long lastIndex, long bytes, long checksum, int lastChecksum) {}
 
-    /** The directories of a backup's finished chains, oldest first. */
+    /** The directories of a backup's finished chains, by number. */
     public static List<Path> list(final Path backup) throws IOException {
-        if (!Files.isDirectory(backup)) {
-            throw new IOException(backup + " is not a directory");
-        }
         try (Stream<Path> paths = Files.list(backup)) {
             return paths.filter(path -> path.getFileName().toString().matches("[0-9]{6}-[0-9]{8}T[0-9]{6}Z"))
                     .sorted()
                     .toList();
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            throw new IOException(backup + " is not a directory", e);
         }
     }
 
@@ -52,7 +53,7 @@ public record Chain(Path directory, String clusterId, long completeIndex, long c
 
     public static Chain read(final Path directory) throws IOException {
         final Path file = directory.resolve(MANIFEST);
-        if (!Files.exists(file) || Files.size(file) > MAX_MANIFEST_BYTES) {
+        if (Files.notExists(file) || Files.size(file) > MAX_MANIFEST_BYTES) {
             throw new IOException(file + " is missing or damaged");
         }
         final String text = Files.readString(file, ISO_8859_1);
@@ -112,12 +113,14 @@ public record Chain(Path directory, String clusterId, long completeIndex, long c
 
     public void checkSize(final int number) throws IOException {
         final Path file = segmentFile(number);
-        if (!Files.exists(file)) {
-            throw new IOException(file + " is missing");
+        if (Files.notExists(file)) {
+            throw new BrokenChainException(file + " is missing", this, number);
         }
         if (Files.size(file) != segments.get(number).bytes) {
-            throw new IOException(
-                    file + " has " + Files.size(file) + " bytes instead of " + segments.get(number).bytes);
+            throw new BrokenChainException(
+                    file + " has " + Files.size(file) + " bytes instead of " + segments.get(number).bytes,
+                    this,
+                    number);
         }
     }
 }

@@ -2,12 +2,13 @@ package io.quorumlog.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.util.zip.CRC32C;
 
 /** Reads and checks the batches of a chain. The first one is a snapshot if the log was trimmed. */
 public final class ChainReader {
-    private static final int READ_BYTES = 256 * 1024;
+    static final int READ_BYTES = 256 * 1024;
 
     /** Gets each batch, and returns whether it wants more. */
     public interface Visitor {
@@ -16,7 +17,7 @@ public final class ChainReader {
 
     private ChainReader() {}
 
-    /** Reads the segments that end at or before an index. */
+    /** Reads the segments that start at or before an index. */
     public static void read(final Chain chain, final long lastIndex, final String activity, final Visitor visitor)
             throws IOException {
         final Batches batches = new Batches(0);
@@ -26,7 +27,7 @@ public final class ChainReader {
         try (ProgressLine progress = new ProgressLine()) {
             for (int number = 0;
                     number < chain.segments().size()
-                            && chain.segments().get(number).lastIndex() <= lastIndex;
+                            && chain.segments().get(number).firstIndex() <= lastIndex;
                     number++) {
                 progress.show(activity + ": " + (done >> 20) + " of " + (total >> 20) + " MiB");
                 if (!readSegment(chain, number, bytes, batches, visitor)) {
@@ -58,8 +59,10 @@ public final class ChainReader {
             if (crc.getValue() != part.checksum() || (wantsMore && batches.nextIndex() != part.lastIndex() + 1)) {
                 throw new IOException("is damaged: it does not match the manifest");
             }
+        } catch (FileSystemException e) {
+            throw e;
         } catch (IOException e) {
-            throw new IOException(chain.segmentFile(number) + ": " + FileErrors.describe(e), e);
+            throw new BrokenChainException(chain.segmentFile(number) + ": " + e.getMessage(), chain, number);
         }
         return wantsMore;
     }

@@ -2,6 +2,7 @@ package io.quorumlog.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Crc32c;
 import io.quorumlog.codec.record.LogRecord;
@@ -70,6 +71,65 @@ class ChainTest {
             assertThrows(IOException.class, this::batchEnds);
             Files.write(file, whole);
         }
+    }
+
+    /** Its manifest lists the first batch. */
+    private Chain chain(final String name, final String cluster) throws IOException {
+        final Chain chain = new Chain(
+                Files.createDirectory(directory.resolve(name)), cluster, 2, 1, List.of(new Chain.Part(1, 2, 80, 0, 0)));
+        Files.write(chain.segmentFile(0), Arrays.copyOf(records(), 80));
+        Files.writeString(chain.directory().resolve(Chain.MANIFEST), chain.manifest());
+        return chain;
+    }
+
+    @Test
+    void segmentThatTheManifestLacksIsUsedOrNamed() throws IOException {
+        final Chain chain = chain("c", "id");
+        final byte[] third = Arrays.copyOfRange(records(), 80, 120);
+        Files.write(chain.segmentFile(1), third);
+        assertEquals(3, ScannedChain.read(chain.directory()).chain().completeIndex());
+
+        Files.write(chain.segmentFile(1), Arrays.copyOf(third, 39));
+        final ScannedChain torn = ScannedChain.read(chain.directory());
+        torn.checkFiles(Long.MAX_VALUE);
+        assertEquals(2, torn.chain().completeIndex());
+        assertTrue(torn.notes().toString().contains("00000002.records is left out"));
+
+        Files.write(chain.segmentFile(2), third);
+        assertBroken(chain);
+        Files.delete(chain.segmentFile(1));
+        assertBroken(chain);
+        third[39] ^= 1;
+        Files.write(Files.move(chain.segmentFile(2), chain.segmentFile(1)), third);
+        assertBroken(chain);
+    }
+
+    private static void assertBroken(final Chain chain) throws IOException {
+        final ScannedChain scanned = ScannedChain.read(chain.directory());
+        scanned.checkFiles(2);
+        assertTrue(assertThrows(IOException.class, () -> scanned.checkFiles(3))
+                .toString()
+                .matches(".*00000002.records.*--before 3"));
+    }
+
+    @Test
+    void chainsAreOrderedByContentAndNeverAcrossClusters() throws IOException {
+        final Chain longer = chain("000001-20260201T000000Z", "id");
+        final Chain older = chain("000005-20260101T000000Z", "id");
+        Files.write(longer.segmentFile(1), Arrays.copyOfRange(records(), 80, 120));
+        assertEquals(
+                longer.directory(),
+                new Chains(Chain.list(directory)).newestFirst.get(0).chain().directory());
+
+        Files.delete(older.directory().resolve(Chain.MANIFEST));
+        assertEquals(1, new Chains(Chain.list(directory)).requireNewest().size());
+        Files.createDirectory(directory.resolve("000001-20260301T000000Z"));
+        assertThrows(IOException.class, new Chains(Chain.list(directory))::requireNewest);
+
+        chain("000002-20260101T000000Z", "other");
+        assertTrue(assertThrows(IOException.class, () -> new Chains(Chain.list(directory)))
+                .toString()
+                .contains("several clusters"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static io.quorumlog.node.offline.OfflineTask.line;
 import io.quorumlog.backup.Chain;
 import io.quorumlog.backup.ChainReader;
 import io.quorumlog.backup.FileErrors;
+import io.quorumlog.backup.ScannedChain;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.record.TableEntry;
@@ -36,7 +37,12 @@ public record BackupList(Path backup) implements OfflineTask {
         try {
             for (final Path directory : Chain.require(backup)) {
                 try {
-                    list(Chain.read(directory), output);
+                    final ScannedChain scanned = ScannedChain.read(directory);
+                    list(scanned.chain(), output);
+                    for (final String note : scanned.notes()) {
+                        line(output, "beware", note);
+                    }
+                    scanned.checkFiles(Long.MAX_VALUE);
                 } catch (IOException e) {
                     failures.add(FileErrors.describe(e));
                 }

@@ -114,6 +114,9 @@ public final class OfflineFlags {
     /** It accepts all settings, so that the node's usual command line works. */
     private static OfflineTask restore(final CommandLine.ParseResult flags, final SettingsReader settings) {
         final Path backup = Path.of(flags.matchedOptionValue(RESTORE, ""));
+        if (backup.toString().isEmpty()) {
+            throw new ConfigException(RESTORE, "needs the backup's directory, not an empty argument");
+        }
         if (flags.hasMatchedOption(LIST)) {
             return new BackupList(backup);
         }

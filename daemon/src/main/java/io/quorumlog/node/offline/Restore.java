@@ -4,7 +4,9 @@ import static io.quorumlog.node.offline.OfflineTask.line;
 
 import io.quorumlog.backup.Chain;
 import io.quorumlog.backup.ChainReader;
+import io.quorumlog.backup.Chains;
 import io.quorumlog.backup.FileErrors;
+import io.quorumlog.backup.ScannedChain;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
@@ -24,6 +26,8 @@ import io.quorumlog.store.os.NativeLibrary;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +69,7 @@ public record Restore(
             throw new ConfigException("cluster=" + cluster, "these addresses can't be stored in the log");
         }
         try {
-            final Chain chain = chooseChain();
+            final Chain chain = chooseChain(report);
             RestoreMarker.begin(dataDir);
             NativeLibrary.extractTo(dataDir);
             replay(chain, members, report);
@@ -83,28 +87,33 @@ public record Restore(
     }
 
     /** The newest one that has the point. */
-    private Chain chooseChain() throws IOException {
-        final List<Path> chains = Chain.require(backup);
+    private Chain chooseChain(final Writer report) throws IOException {
+        final Chains chains = new Chains(Chain.require(backup));
         final List<String> ranges = new ArrayList<>();
-        for (int i = chains.size() - 1; i >= 0; i--) {
-            final Chain chain;
+        try {
+            for (final String reason : chains.requireNewest()) {
+                line(report, "ignored", "an older backup: " + reason);
+            }
+        } catch (IOException e) {
+            throw withOlder(FileErrors.describe(e), chains, 0, e);
+        }
+        for (int i = 0; i < chains.newestFirst.size(); i++) {
+            final ScannedChain scanned = chains.newestFirst.get(i);
+            final Chain chain = scanned.chain();
             final RestoreRange first;
             try {
-                chain = Chain.read(chains.get(i));
                 first = RestoreRange.of(chain);
             } catch (IOException e) {
-                throw new IOException(
-                        FileErrors.describe(e)
-                                + (i > 0
-                                        ? "; to restore an older backup, name its directory, such as "
-                                                + chains.get(i - 1)
-                                        : ""),
-                        e);
+                throw withOlder(FileErrors.describe(e), chains, i + 1, e);
             }
             if (first.index < beforeIndex
                     && first.timestampMs < beforeMs
                     && (beforeIndex == END || beforeIndex <= chain.completeIndex() + 1)
                     && (beforeMs == END || beforeMs <= chain.completeMs())) {
+                scanned.checkFiles(beforeMs == END ? beforeIndex - 1 : 0);
+                if (beforeIndex == END && beforeMs == END) {
+                    reportOmissions(scanned, report);
+                }
                 return chain;
             }
             ranges.add(0, first.describe(chain));
@@ -112,12 +121,34 @@ public record Restore(
         throw new IOException(backup + " does not have that point; it allows " + String.join("; ", ranges));
     }
 
+    private static IOException withOlder(
+            final String reason, final Chains chains, final int older, final IOException cause) {
+        return new IOException(
+                reason
+                        + (older < chains.newestFirst.size()
+                                ? "; to restore an older backup, name its directory, such as "
+                                        + chains.newestFirst.get(older).chain().directory()
+                                : ""),
+                cause);
+    }
+
+    private void reportOmissions(final ScannedChain chosen, final Writer report) throws IOException {
+        for (final String note : chosen.notes()) {
+            line(report, "beware", note);
+        }
+        try (DirectoryStream<Path> others = Files.newDirectoryStream(backup, "{interrupted-*,unfinished}")) {
+            for (final Path other : others) {
+                line(report, "left out", other + ", a full backup that did not finish; it may have newer entries");
+            }
+        }
+    }
+
     private void replay(final Chain chain, final MembersEntry members, final Writer report) throws IOException {
         final NodeIdentity identity = new NodeIdentity(nodeId, Membership.of(nodeId));
         try (OpenedLog opened =
                         LogDirectory.open(dataDir, identity, LogRecord.HEADER_LENGTH + LogRecord.MAX_PAYLOAD_BYTES);
                 RestoredLog restored = new RestoredLog(opened, identity)) {
-            ChainReader.read(chain, chain.completeIndex(), "restoring", batch -> {
+            ChainReader.read(chain, beforeIndex - 1, "restoring", batch -> {
                 final boolean isWanted = batch.lastIndex() < beforeIndex && batch.timestampMs() < beforeMs;
                 if (isWanted) {
                     restored.append(batch);

@@ -1,6 +1,7 @@
 package io.quorumlog.node.offline;
 
 import io.quorumlog.backup.Batches;
+import io.quorumlog.backup.BrokenChainException;
 import io.quorumlog.backup.Chain;
 import io.quorumlog.backup.ChainReader;
 import io.quorumlog.codec.record.Level;
@@ -31,7 +32,11 @@ final class RestoreRange {
 
     static RestoreRange of(final Chain chain) throws IOException {
         final RestoreRange range = new RestoreRange();
-        ChainReader.read(chain, chain.completeIndex(), "checking", range::visit);
+        try {
+            ChainReader.read(chain, chain.completeIndex(), "checking", range::visit);
+        } catch (BrokenChainException e) {
+            throw new IOException(e.reason, e); // No restore point precedes the damage.
+        }
         if (range.index == 0) {
             throw new IOException(chain.directory() + " lacks entries that its streams need; run the backup again");
         }

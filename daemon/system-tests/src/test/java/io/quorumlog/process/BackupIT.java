@@ -201,6 +201,52 @@ class BackupIT {
     }
 
     @Test
+    void incrementalRunDeletesWhatAFailedFullOneHasLeft() throws IOException {
+        start();
+        backup().expect(0, "000001-");
+        backup("--full").expect(0, "000002-");
+        Files.move(Chain.list(Path.of(directory())).get(0), Path.of(directory(), "unfinished"));
+        cluster.append("new");
+        backup().expect(0, "000002-");
+        assertTrue(Files.notExists(Path.of(directory(), "unfinished")));
+    }
+
+    private void restoreAnew(final int status, final String text, final String... flags) throws IOException {
+        if (Files.exists(restored.dataDir(1))) {
+            FileTree.delete(restored.dataDir(1));
+        }
+        restore(flags).expect(status, text);
+    }
+
+    @Test
+    void restoreFindsTheNewestDataOfAnUpload() throws IOException {
+        try (RespClient client = cluster.client(start())) {
+            client.call("XADD", "s", 1, "f", "v");
+            backup().expect(0, "000001-");
+            Files.move(
+                    Chain.list(Path.of(directory())).get(0), cluster.directory().resolve("old"));
+            client.call("XADD", "s", 2, "f", "v");
+            backup().expect(0, "000001-");
+            final Chain first = Chain.read(Chain.list(Path.of(directory())).get(0));
+            for (int id = 3; id <= 4; id++) {
+                client.call("XADD", "s", id, "f", "v");
+                backup().expect(0, "000001-");
+            }
+            final Chain whole = Chain.read(first.directory());
+            Files.move(cluster.directory().resolve("old"), Path.of(directory(), "000007-20200101T000000Z"));
+            Files.writeString(first.directory().resolve(Chain.MANIFEST), first.manifest());
+            restoreAnew(0, "1, with 4 messages");
+            backup("--verify").expect(0, "00000003.records is used");
+
+            Files.writeString(first.directory().resolve(Chain.MANIFEST), whole.manifest());
+            Files.delete(whole.segmentFile(2));
+            final long point = whole.segments().get(2).firstIndex();
+            restoreAnew(1, "is missing; to restore everything before it, use --before " + point);
+            restoreAnew(0, "1, with 3 messages", "--before", "" + point);
+        }
+    }
+
+    @Test
     void backupNeedsAnAdminAndUsesTls() throws IOException {
         final TestCertificates certificates =
                 TestCertificates.in(cluster.directory().resolve("certificates"));

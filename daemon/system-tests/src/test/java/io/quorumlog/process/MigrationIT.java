@@ -162,6 +162,8 @@ class MigrationIT {
             ToolRun.client(cluster, json.substring(0, json.length() - 3), "--json", "xadd", "b", "*")
                     .expect(1, "message 36 and the rest");
             assertEquals(71L, client.call("XLEN", "b"));
+            ToolRun.client(cluster, "{\"ID\":\"1-1\",\"fields\":{\"f\":\"v\"}}", "xadd", "c", "--json")
+                    .expect(0, "unknown key \"ID\"");
         }
     }
 

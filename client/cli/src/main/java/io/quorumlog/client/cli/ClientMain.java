@@ -120,9 +120,9 @@ public final class ClientMain {
         try {
             JsonMessages messages = JsonMessages.of(words, options, client, output);
             if (messages != null) {
-                messages.run(in);
+                messages.run(in, errors);
             } else if (DataCommands.NAMES.contains(CommandRunner.command(words))) {
-                new DataCommands(client, options, access.access(), environment, output).run(texts(words));
+                new DataCommands(client, options, access.access(), environment, output, errors).run(texts(words));
             } else {
                 runner.run(words, printer, () -> false);
             }

@@ -122,7 +122,8 @@ final class CommandRunner {
             case "xtail" -> List.of(Start.SINCE, Start.LAST, SKIP_TRIMMED, "--raw", "--json");
             case "status", "members", "streams", "groups", "consumers", "pending", "xpending" -> List.of("--json");
             case "backup" -> List.of("--full", "--stale", "--verify");
-            case "import", "export" -> List.of("--state", "--match", "--prefix", "--finish", "--trust-source");
+            case "import", "export" ->
+                List.of("--state", "--match", "--prefix", "--finish", "--trust-source", "--skip-existing");
             case "add", "remove", "replace" -> List.of(MembershipCommand.NO_WAIT);
             default -> List.of();
         };

@@ -3,31 +3,31 @@ package io.quorumlog.client.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorumlog.client.Member;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.cli.backup.Backup;
+import io.quorumlog.client.cli.backup.ClusterNodes;
 import io.quorumlog.client.cli.migrate.Migration;
 import io.quorumlog.client.cli.migrate.Server;
 import io.quorumlog.client.internal.Access;
-import io.quorumlog.client.internal.NodeConnection;
-import io.quorumlog.client.internal.ServerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 
 /** Parses and runs backup, import and export. */
 @NullMarked
 record DataCommands(
-        QuorumLogClient client, Options options, Access access, Map<String, String> environment, Output output) {
+        QuorumLogClient client,
+        Options options,
+        Access access,
+        Map<String, String> environment,
+        Output output,
+        ErrorLines errors) {
     static final List<String> NAMES = List.of("backup", "import", "export");
 
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(60);
@@ -60,15 +60,11 @@ record DataCommands(
     }
 
     private void backup(CommandLine.ParseResult parsed) throws IOException {
-        Backup backup = new Backup(Path.of(parsed.matchedPositionalValue(0, "")), output::line);
+        Backup backup = new Backup(path(parsed.matchedPositionalValue(0, ""), "DIR"), output::line, errors::line);
         boolean isStale = parsed.hasMatchedOption("--stale");
         if (!parsed.hasMatchedOption("--verify")) {
-            backup.run(
-                    nodes(isStale),
-                    access,
-                    Objects.requireNonNullElse(options.timeout(), QuorumLogClient.DEFAULT_TIMEOUT),
-                    parsed.hasMatchedOption("--full"),
-                    isStale);
+            Duration timeout = Objects.requireNonNullElse(options.timeout(), QuorumLogClient.DEFAULT_TIMEOUT);
+            backup.run(nodes(timeout), timeout, parsed.hasMatchedOption("--full"), isStale);
         } else if (parsed.matchedOptions().size() == 1) {
             backup.verify();
         } else {
@@ -76,52 +72,36 @@ record DataCommands(
         }
     }
 
-    /** Followers first. A stale backup comes only from the nodes that were named. */
-    private List<ServerAddress> nodes(boolean isStale) {
-        Stream<String> members = isStale
-                ? Stream.of()
-                : client.members().stream()
-                        .sorted(Comparator.comparing(member -> member.role().equals("leader")))
-                        .map(Member::clientAddress);
-        return Stream.concat(members, Stream.of(options.servers()))
-                .flatMap(list -> ServerAddress.parseList(list).stream())
-                .distinct()
-                .toList();
+    /** An empty argument, as from an unset variable, would mean the working directory. */
+    private static Path path(String text, String name) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException(name + " is empty");
+        }
+        return Path.of(text);
+    }
+
+    private ClusterNodes nodes(Duration timeout) {
+        return new ClusterNodes(client, options.servers(), access, timeout.toNanos());
     }
 
     private void copy(CommandLine.ParseResult parsed, boolean isImport) throws IOException {
         Duration timeout = Objects.requireNonNullElse(options.timeout(), COPY_TIMEOUT);
         try (Server other = Server.ofUrl(parsed.matchedPositionalValue(0, ""), environment, timeout);
-                Server own = new Server("the cluster", this::leader, access, 0, timeout)) {
+                Server own =
+                        new Server("the cluster", nodes(QuorumLogClient.DEFAULT_TIMEOUT)::openLeader, 0, timeout)) {
             new Migration(
                             isImport ? other : own,
                             isImport ? own : other,
                             bytes(parsed.matchedOptionValue("--match", "*")),
                             bytes(parsed.matchedOptionValue("--prefix", "")),
-                            parsed.hasMatchedOption("--trust-source"))
+                            parsed.hasMatchedOption("--trust-source"),
+                            parsed.hasMatchedOption("--skip-existing"),
+                            output::line)
                     .run(
                             parsed.hasMatchedOption("--state")
-                                    ? Path.of(parsed.matchedOptionValue("--state", ""))
+                                    ? path(parsed.matchedOptionValue("--state", ""), "--state")
                                     : null,
-                            parsed.hasMatchedOption("--finish"))
-                    .forEach(output::line);
-        }
-    }
-
-    /** Behind a load balancer, the leader's own address may be unreachable, and any node forwards. */
-    private ServerAddress leader() {
-        List<ServerAddress> nodes = ServerAddress.parseList(
-                client.leader().map(known -> known.clientAddress() + ",").orElse("") + options.servers());
-        return nodes.stream().filter(this::isReachable).findFirst().orElse(nodes.get(0));
-    }
-
-    private boolean isReachable(ServerAddress node) {
-        try {
-            NodeConnection.open(node, access, System.nanoTime() + TimeUnit.SECONDS.toNanos(2))
-                    .close();
-            return true;
-        } catch (IOException e) {
-            return false;
+                            parsed.hasMatchedOption("--finish"));
         }
     }
 

@@ -87,7 +87,8 @@ final class HelpText {
             import URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
                                      copy new messages from redis[s]://host:port/db;
                                      --finish also copies groups, and compares both sides;
-                                     --trust-source lets it delete what a restart may have lost
+                                     --trust-source lets it delete what Redis may have lost;
+                                     --skip-existing leaves out streams that the target has
             export URL [--match PATTERN] [--prefix TEXT] [--state FILE] [--finish]
                                      the same from this cluster to the URL
             web [--port N] [--host H] [--allow-host NAME]

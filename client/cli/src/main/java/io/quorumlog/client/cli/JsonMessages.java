@@ -17,13 +17,31 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** {@code xadd STREAM [*] --json}: adds the messages that {@link JsonLine} has printed, and stops at the first error. */
 @NullMarked
 final class JsonMessages {
+    /** What the CLI prints beside a message's fields. */
+    private static final Set<String> PRINTED_KEYS = Set.of(
+            "id",
+            "index",
+            "term",
+            "timestamp_ms",
+            "stream",
+            "stream_base64",
+            "consumer",
+            "consumer_base64",
+            "idle_ms",
+            "deliveries");
+
+    private static final int MAX_WARNINGS = 10;
+
+    private final Set<String> unknownKeys = new HashSet<>();
     private final QuorumLogClient client;
     private final Output output;
     private final byte[] stream;
@@ -58,7 +76,7 @@ final class JsonMessages {
                 : null;
     }
 
-    void run(InputStream input) throws IOException {
+    void run(InputStream input, ErrorLines errors) throws IOException {
         InputStream sendingWhenIdle = new FilterInputStream(input) {
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
@@ -76,7 +94,7 @@ final class JsonMessages {
                 .build()
                 .createParser(sendingWhenIdle)) {
             while (json.nextToken() != null) {
-                unsent.add(message(json));
+                unsent.add(message(json, errors));
                 if (unsent.size() == QuorumLogClient.MAX_BATCH_ENTRIES
                         || unsentBytes >= QuorumLogClient.MAX_BATCH_BYTES) {
                     send();
@@ -90,7 +108,7 @@ final class JsonMessages {
         }
     }
 
-    private List<byte[]> message(JsonParser json) throws IOException {
+    private List<byte[]> message(JsonParser json, ErrorLines errors) throws IOException {
         require(json, json.isExpectedStartObjectToken(), "an object, as xrange --json prints it");
         String id = "*";
         List<byte[]> fields = new ArrayList<>();
@@ -103,6 +121,11 @@ final class JsonMessages {
                 readFields(json, key.equals("fields"), fields);
             } else {
                 json.skipChildren();
+                if (!PRINTED_KEYS.contains(key) && unknownKeys.size() < MAX_WARNINGS && unknownKeys.add(key)) {
+                    errors.line("warning: message " + (added + unsent.size() + 1) + " has the unknown key \""
+                            + key.substring(0, Math.min(key.length(), 100))
+                            + "\", which is ignored; only id, fields and fields_base64 are read");
+                }
             }
         }
         require(json, !fields.isEmpty() && fields.size() % 2 == 0, "names and values in fields or fields_base64");

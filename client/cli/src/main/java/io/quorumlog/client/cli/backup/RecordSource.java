@@ -2,7 +2,6 @@ package io.quorumlog.client.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorumlog.client.internal.Access;
 import io.quorumlog.client.internal.NodeConnection;
 import io.quorumlog.client.internal.RefusedException;
 import io.quorumlog.client.internal.Requests;
@@ -30,7 +29,6 @@ final class RecordSource implements AutoCloseable {
         }
     }
 
-    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     // Of the last call to begin.
@@ -40,7 +38,7 @@ final class RecordSource implements AutoCloseable {
     long uncommitted;
 
     private final List<ServerAddress> nodes;
-    private final Access access;
+    private final ClusterNodes cluster;
     private final long timeoutNs;
     private @Nullable NodeConnection connection;
 
@@ -48,16 +46,16 @@ final class RecordSource implements AutoCloseable {
         T with(NodeConnection node) throws IOException;
     }
 
-    RecordSource(List<ServerAddress> nodes, Access access, Duration timeout) {
-        this.nodes = new ArrayList<>(nodes);
-        this.access = access;
+    /** A stale backup comes only from the nodes that were named. */
+    RecordSource(ClusterNodes cluster, boolean isStale, Duration timeout) {
+        this.cluster = cluster;
+        nodes = new ArrayList<>(isStale ? cluster.given : cluster.followersFirst());
         timeoutNs = timeout.toNanos();
     }
 
     /** Fixes the end of a run. */
     void begin(boolean isStale) throws IOException {
         List<Reply> head = onAnyNode(node -> {
-            node.greet(System.nanoTime() + timeoutNs);
             List<Reply> time = ask(node, "TIME");
             timeMs = isStale ? 0 : 1000 * Long.parseLong(text(time.get(0))) + Long.parseLong(text(time.get(1))) / 1000;
             timeMs = Math.min(timeMs, System.currentTimeMillis()); // Either clock may be ahead.
@@ -115,9 +113,7 @@ final class RecordSource implements AutoCloseable {
             int gaps = 0;
             for (int i = 0; i < nodes.size(); i++) {
                 try {
-                    connection = connection == null
-                            ? NodeConnection.open(nodes.get(0), access, System.nanoTime() + CONNECT_NS)
-                            : connection;
+                    connection = connection == null ? cluster.open(nodes.get(0)) : connection;
                     return exchange.with(connection);
                 } catch (RefusedException e) {
                     throw e;

@@ -2,6 +2,7 @@ package io.quorumlog.client.cli.migrate;
 
 import static io.quorumlog.client.streams.StreamReplies.number;
 
+import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
@@ -27,12 +28,37 @@ final class GroupCopy {
         this.added = added;
     }
 
-    void copy(boolean hasNack) throws IOException {
-        Server out = target.server();
-        for (RemoteStream.Group old : target.groups(added)) {
-            out.write("XGROUP", "DESTROY", target.key(), old.name());
+    /** The target's groups that this copy has not made. */
+    static List<String> foreign(RemoteStream source, RemoteStream target, CopyState state) throws IOException {
+        List<String> names = new ArrayList<>(target.groupNames());
+        // The group without a name only creates an empty stream.
+        names.removeIf(name -> name.isEmpty() || state.hasGroup(source.key(), name));
+        if (!names.isEmpty()) {
+            for (String name : source.groupNames()) {
+                if (names.remove(name)
+                        && state.listsGroups()
+                        && !target.pending(name).next().isEmpty()) {
+                    throw new StreamException(
+                            "group " + Server.shown(name) + " of " + Server.shown(target.key()) + " was created on "
+                                    + target.server().name
+                                    + ", and has pending messages there; acknowledge them or destroy the group, so that the source's can replace it");
+                }
+            }
         }
-        for (RemoteStream.Group group : source.groups(added)) {
+        return names;
+    }
+
+    void copy(boolean hasNack, CopyState state) throws IOException {
+        Server out = target.server();
+        List<RemoteStream.Group> wanted = source.groups(added);
+        wanted.forEach(group -> state.addGroup(source.key(), group.name()));
+        state.save();
+        for (String old : target.groupNames()) {
+            if (old.isEmpty() || state.hasGroup(source.key(), old)) {
+                out.write("XGROUP", "DESTROY", target.key(), old);
+            }
+        }
+        for (RemoteStream.Group group : wanted) {
             out.write(
                     "XGROUP", "CREATE", target.key(), group.name(), group.lastId(), "ENTRIESREAD", group.entriesRead());
             for (String consumer : source.consumers(group.name())) {
@@ -63,9 +89,11 @@ final class GroupCopy {
         target.server().write(words.toArray());
     }
 
-    boolean isEqual() throws IOException {
+    boolean isEqual(CopyState state) throws IOException {
         List<RemoteStream.Group> wanted = source.groups(added);
-        if (!wanted.equals(target.groups(added))) {
+        List<RemoteStream.Group> copies = new ArrayList<>(target.groups(added));
+        copies.removeIf(group -> !state.hasGroup(source.key(), group.name()));
+        if (!wanted.equals(copies)) {
             return false;
         }
         groups = wanted.size();

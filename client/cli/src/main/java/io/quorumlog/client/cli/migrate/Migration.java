@@ -7,8 +7,6 @@ import io.quorumlog.client.UnavailableException;
 import io.quorumlog.client.internal.ReplyParser;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamException;
-import io.quorumlog.client.streams.StreamReplies;
-import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -16,10 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One run of import or export, with ordinary commands. It only reads the source. */
@@ -28,7 +25,7 @@ public final class Migration {
     private static final int MAX_ATTEMPTS = 12;
 
     /** The two sides of a stream expire at most this far apart. */
-    private static final long EXPIRY_SLACK_MS = 5000;
+    static final long EXPIRY_SLACK_MS = 5000;
 
     private interface Step {
         void run() throws IOException;
@@ -36,16 +33,17 @@ public final class Migration {
 
     private final Server source;
     private final Server target;
-    private final String pattern;
     private final String prefix;
     private final boolean trustsSource;
+    private final Consumer<String> report;
+    private final Selection selection;
+    private final Set<String> names;
+    private final Preflight preflight;
+    private final Findings keptGroups = new Findings();
     private final ProgressLine progress = new ProgressLine();
-    private final Set<String> names = new TreeSet<>();
     private String activity = "copying";
     private int maxCount = Pages.MAX_COUNT;
     private boolean hasNack;
-    private boolean isSourceEmpty;
-    private long finishedEarlier;
     private long deletedStreams;
     private long lostPolicies;
     private long visited;
@@ -56,43 +54,49 @@ public final class Migration {
     private long pending;
     private long deleted;
 
-    public Migration(Server source, Server target, String pattern, final String prefix, final boolean trustsSource) {
+    public Migration(
+            Server source,
+            Server target,
+            String pattern,
+            String prefix,
+            boolean trustsSource,
+            boolean skipsExisting,
+            Consumer<String> report) {
         this.trustsSource = trustsSource;
         this.source = source;
         this.target = target;
-        this.pattern = pattern;
         this.prefix = prefix;
+        this.report = report;
+        selection = new Selection(source, target, pattern, prefix, skipsExisting);
+        names = selection.names;
+        preflight = new Preflight(target);
     }
 
-    /** Without a state file, it uses one in the working directory. Returns the summary. */
-    public List<String> run(@Nullable Path stateFile, boolean finishes) throws IOException {
+    /** Without a state file, it uses one in the working directory. */
+    public void run(@Nullable Path stateFile, boolean finishes) throws IOException {
         source.identify();
         target.identify();
-        if (source.identity().equals(target.identity())) {
-            throw new IOException("the source and the target are the same cluster");
-        }
-        if (finishes && source.isRedisWith("role", "slave")) {
-            throw new IOException(
-                    source.name + " is a replica, which may be behind; copy from its primary, or promote it");
-        }
+        checkServers(finishes);
         String purpose = String.join(" ", source.identity(), target.identity(), URLEncoder.encode(prefix, ISO_8859_1));
-
-        Path path = stateFile != null
-                ? stateFile
-                : Path.of("quorumlog-copy-" + Integer.toHexString(purpose.hashCode()) + ".state");
+        Path path = stateFile != null ? stateFile : CopyState.defaultPath(source, purpose);
         List<String> summary = new ArrayList<>();
         try (progress;
                 CopyState state = new CopyState(path)) {
             state.load(purpose);
             retry(() -> {
-                scan(state);
-                checkNames(state, path);
+                checkSource(state, path);
+                selection.scan(state);
+                selection.check(state, path);
             });
 
             List<String> all = List.copyOf(names);
             for (int i = 0; i < all.size(); i += STREAMS_PER_STEP) {
                 List<String> some = all.subList(i, Math.min(all.size(), i + STREAMS_PER_STEP));
                 retry(() -> copyNew(some, state));
+            }
+            if (!preflight.misfits.isEmpty()) {
+                throw new StreamException("the other messages are copied, but this does not fit " + target.name + ": "
+                        + preflight.misfits.join(". Also, "));
             }
             summary.add("copied " + visited + " new messages from " + source.name + " to " + target.name
                     + "; the state is in " + path);
@@ -102,68 +106,60 @@ public final class Migration {
                 summary.add(
                         "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
             }
-            retry(() -> summary.addAll(flushAndListOmissions(finishes)));
+            summary.addAll(preflight.warnings(finishes));
+            retry(() -> summary.addAll(flushAndListOmissions(state, finishes)));
             if (finishes) {
-                retry(() -> state.finish(all, namesOnTarget("*")));
+                retry(() -> state.finish(all, selection.namesOnTarget("*")));
             }
         }
-        return summary;
+        summary.forEach(report);
     }
 
-    private void scan(CopyState state) throws IOException {
-        names.clear();
-        names.addAll(source.streams(pattern));
-        isSourceEmpty = names.isEmpty();
-        // The source may have deleted a stream that was copied.
-        namesOnTarget(pattern).stream().filter(state.streams::containsKey).forEach(names::add);
-        finishedEarlier = names.stream().filter(state.finished::contains).count();
-        names.removeAll(state.finished);
+    private void checkServers(boolean finishes) throws IOException {
+        if (source.identity().equals(target.identity())) {
+            throw new IOException("the source and the target are the same cluster");
+        }
+        if (finishes && source.isReplica()) {
+            throw new IOException(
+                    source.name
+                            + " is a replica, which may be behind; copy from its primary with the same state file, or promote it");
+        }
+        if (finishes && source.hidesRole() && !trustsSource) {
+            throw new IOException(
+                    source.name
+                            + " denies INFO and HELLO, so it may be a replica that is behind; if it is the primary, add --trust-source");
+        }
     }
 
-    private Set<String> namesOnTarget(final String wanted) throws IOException {
-        return target.streams(prefix.replaceAll("[\\\\*?\\[]", "\\\\$0") + wanted).stream()
-                .map(key -> key.substring(prefix.length()))
-                .collect(Collectors.toSet());
-    }
-
-    private void checkNames(final CopyState state, final Path path) throws IOException {
-        if (names.isEmpty() && finishedEarlier > 0) {
+    /** The copy may continue from another address, as from a replica's primary, but never from another shard. */
+    private void checkSource(CopyState state, Path path) throws IOException {
+        if (state.knows(source) || state.streams.isEmpty()) {
+            return;
+        }
+        String mismatch = path + " is the state of a copy from " + state.firstSource();
+        if (source.streams("*").stream().noneMatch(state.streams::containsKey)) {
             throw new StreamException(
-                    path + " says that this copy is finished; another run would undo the target's changes since");
+                    mismatch + ", and " + source.name + " has none of its streams; use another --state file");
         }
-        if (names.isEmpty() && !pattern.equals("*")) {
-            throw new StreamException("no stream on " + source.name + " matches " + Server.shown(pattern));
+        if (!trustsSource) {
+            throw new StreamException(
+                    mismatch + "; if " + source.name
+                            + " has the same data, as its primary does, add --trust-source; otherwise use another --state file");
         }
-        for (String name : names) {
-            String key = prefix + name;
-            if (target.clusterId != null && key.length() > MessageEntry.MAX_NAME_LENGTH) {
-                throw new StreamException("the name of stream " + Server.shown(key) + " exceeds "
-                        + MessageEntry.MAX_NAME_LENGTH + " bytes; rename it, or leave it out with --match");
-            }
-            if (!state.streams.containsKey(name)) {
-                target.send(
-                        count -> {
-                            if (StreamReplies.number(count) > 0) {
-                                throw new StreamException(
-                                        Server.shown(key) + " exists on " + target.name + ", and " + path
-                                                + " does not list it; use --prefix or --match, or the --state of the earlier run");
-                            }
-                        },
-                        "EXISTS",
-                        key);
-            }
-        }
-        target.drain();
     }
 
     private StreamCopy copier(String name) {
         return new StreamCopy(
-                new RemoteStream(source, name), new RemoteStream(target, prefix + name), maxCount, count -> {
+                new RemoteStream(source, name),
+                new RemoteStream(target, prefix + name),
+                maxCount,
+                count -> {
                     visited += count;
                     if (count > 1 || visited % 1024 == 1) {
                         progress.show(activity + ": " + visited + " messages");
                     }
-                });
+                },
+                preflight.misfits);
     }
 
     /** Returns the target's last ID, and fails if this copy has not written that. */
@@ -171,16 +167,19 @@ public final class Migration {
         RemoteStream.Counters found = copier(name).target().counters();
         if (found != null && found.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
             throw new StreamException("another client has added messages to " + Server.shown(prefix + name) + " on "
-                    + target.name + "; delete that stream there to copy it again");
+                    + target.name + "; delete that stream there to copy it again, or use --skip-existing");
         }
         return found == null ? MessageId.ZERO : found.lastId();
     }
 
     private void copyNew(List<String> some, CopyState state) throws IOException {
         List<Step> copies = new ArrayList<>();
-        state.addSourceRun(source.runId());
+        state.addSource(source);
         for (String name : some) {
             StreamCopy stream = copier(name);
+            if (!preflight.check(stream.source(), prefix + name)) {
+                continue;
+            }
             MessageId after = ownLastId(name, state);
             RemoteStream.Counters wanted = stream.source().counters();
             MessageId last = wanted != null && wanted.lastId().isAfter(after) ? wanted.lastId() : after;
@@ -202,16 +201,19 @@ public final class Migration {
         for (String name : names) {
             retry(() -> finishStream(name, state));
         }
-        retry(() -> scan(state));
+        retry(() -> selection.scan(state));
 
         for (String name : List.copyOf(names)) {
             progress.show("comparing: " + groups + " groups");
-            retry(() -> prove(name));
+            retry(() -> prove(name, state));
         }
         summary.add("finished: both sides have the same " + names.size() + " streams, " + messages + " messages, "
                 + groups + " groups and " + pending + " pending messages");
         if (deletedStreams > 0) {
             summary.add("deleted: the copies of " + deletedStreams + " streams that the source no longer has");
+        }
+        if (!keptGroups.isEmpty()) {
+            summary.add("kept: groups that only the target has: " + keptGroups.join(", "));
         }
         // Policies come last, because they change the target.
         for (String name : source.clusterId == null ? Set.<String>of() : names) {
@@ -231,22 +233,26 @@ public final class Migration {
         ownLastId(name, state);
         RemoteStream.Counters wanted = stream.source().counters();
         final RemoteStream.Counters found = stream.target().counters();
-        state.addSourceRun(source.runId());
+        if (found != null && !found.equals(wanted)) {
+            source.identify(); // It may have evicted the stream a moment ago.
+        }
+        state.addSource(source);
         if (!trustsSource
-                && state.hasSourceRestarted()
+                && (state.maySourceHaveLostData() || source.deniesInfo())
                 && found != null
                 && (wanted == null || stream.hasExtraMessages(found.lastId()))) {
             throw new StreamException(
                     source.name + " may have lost messages of " + Server.shown(name)
-                            + " in a restart; leave it out with --match to keep their copies, or add --trust-source to delete them");
+                            + " in a restart, a failover or an eviction; leave it out with --match to keep their copies, or add --trust-source to delete them");
         }
+        List<String> foreign = found == null ? List.of() : GroupCopy.foreign(stream.source(), stream.target(), state);
         if (wanted == null) {
             if (found != null) {
-                if (isSourceEmpty && !trustsSource) {
+                if (selection.isSourceEmpty() && !trustsSource) {
                     throw new StreamException(source.name
                             + " has no streams left; if that is intended, add --trust-source to delete their copies");
                 }
-                target.call("DEL", prefix + name);
+                stream.delete(foreign);
                 deletedStreams++;
             }
             return;
@@ -254,15 +260,19 @@ public final class Migration {
         if (wanted.lastId().isAfter(state.streams.getOrDefault(name, MessageId.ZERO))) {
             throw new StreamException(changed(stream.source()));
         }
-        stream.finish(wanted);
-        new GroupCopy(stream.source(), stream.target(), wanted.added()).copy(hasNack);
+        stream.finish(wanted, foreign);
+        foreign.forEach(group -> keptGroups.add(Server.shown(group) + " of " + Server.shown(prefix + name)));
+        new GroupCopy(stream.source(), stream.target(), wanted.added()).copy(hasNack, state);
         target.drain();
         long ttlMs = stream.source().ttlMs();
+        if (ttlMs == -2) {
+            throw new IOException(changed(stream.source())); // The next attempt finds out why it is gone.
+        }
         target.call(
                 ttlMs == -1 ? new Object[] {"PERSIST", prefix + name} : new Object[] {"PEXPIRE", prefix + name, ttlMs});
     }
 
-    private void prove(String name) throws IOException {
+    private void prove(String name, CopyState state) throws IOException {
         RemoteStream original = copier(name).source();
         RemoteStream copy = copier(name).target();
         RemoteStream.Counters wanted = original.counters();
@@ -275,7 +285,7 @@ public final class Migration {
             return;
         }
         GroupCopy compared = new GroupCopy(original, copy, wanted == null ? 0 : wanted.added());
-        if (wanted == null || !wanted.equals(found) || !expiresAlike || !compared.isEqual()) {
+        if (wanted == null || !wanted.equals(found) || !expiresAlike || !compared.isEqual(state)) {
             throw new StreamException(changed(original));
         }
         messages += wanted.length();
@@ -289,21 +299,19 @@ public final class Migration {
                 + " differs after the copy; stop its producers, consumers and policies, check the target's table-bytes, and run --finish again";
     }
 
-    private List<String> flushAndListOmissions(boolean finishes) throws IOException {
-        List<String> lines = new ArrayList<>();
-        long others = StreamReplies.number(source.call("DBSIZE")) - names.size() - finishedEarlier;
-        if (finishedEarlier > 0) {
-            lines.add("not copied: " + finishedEarlier + " streams that an earlier run has finished");
-        }
-        if (others > 0) {
-            lines.add("not copied: " + others + " keys that are not streams, or do not match");
+    private List<String> flushAndListOmissions(CopyState state, boolean finishes) throws IOException {
+        List<String> lines = selection.omissions(state);
+        if (source.deniesInfo()) {
+            lines.add(
+                    "not checked: whether " + source.name + " has other databases, has restarted or has evicted streams"
+                            + (source.hidesRole() ? ", or is a replica" : "") + ", because it denies INFO");
         }
         if (!source.otherDatabases.isEmpty()) {
             lines.add("not copied: " + String.join(", ", source.otherDatabases));
         }
         lines.add("not copied: consumers' idle times, idempotent IDs and their settings"
                 + (source.clusterId == null ? "" : ", plain entries, writers"));
-        if (source.isRedisWith("cluster_enabled", "1")) {
+        if (source.isShard()) {
             lines.add("not copied: the other shards of this Redis Cluster; run this for each primary");
         }
         if (finishes && target.clusterId == null && !target.save()) {

@@ -13,15 +13,23 @@ import java.util.List;
 final class PolicyCopy {
     private PolicyCopy() {}
 
-    /** Returns how many of them the target can't have. */
-    static int copy(RemoteStream source, RemoteStream target, String prefix) throws IOException {
+    /** Returns -1 if the stream is gone, or its cluster is too old for policies. */
+    static long maxAgeMs(RemoteStream source) throws IOException {
         Reply settings = source.server().attempt("XINFO", "CONFIG", source.key());
         if (StreamReplies.isNoStream(settings)
                 || (settings instanceof Reply.Failure failure && failure.text().startsWith("ERR unknown"))) {
+            return -1;
+        }
+        return number(value(StreamReplies.array(source.server().checked(settings, "XINFO"), 0), "maxage"));
+    }
+
+    /** Returns how many of them the target can't have. */
+    static int copy(RemoteStream source, RemoteStream target, String prefix) throws IOException {
+        long maxAgeMs = maxAgeMs(source);
+        if (maxAgeMs < 0) {
             return 0;
         }
         List<List<Object>> commands = new ArrayList<>();
-        long maxAgeMs = number(value(StreamReplies.array(source.server().checked(settings, "XINFO"), 0), "maxage"));
         if (maxAgeMs > 0) {
             commands.add(List.of("XCFGSET", target.key(), "MAXAGE", maxAgeMs));
         }

@@ -12,6 +12,7 @@ import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one stream on one side. */
@@ -53,6 +54,25 @@ record RemoteStream(Server server, String key) {
     List<String> consumers(String group) throws IOException {
         return server.list("XINFO", "CONSUMERS", key, group).stream()
                 .map(map -> Server.text(value(array(map, 0), "name")))
+                .toList();
+    }
+
+    /** The maps of an XINFO subcommand; none if the stream or group is gone. */
+    List<List<Reply>> describe(String subcommand, String... group) throws IOException {
+        Reply reply = server.attempt(Stream.concat(Stream.of("XINFO", subcommand, key), Stream.of(group))
+                .toArray());
+        return StreamReplies.isNoStream(reply)
+                        || (reply instanceof Reply.Failure failure
+                                && failure.code().matches("WRONGTYPE|NOGROUP"))
+                ? List.of()
+                : array(server.checked(reply, "XINFO", key), 0).stream()
+                        .map(map -> array(map, 0))
+                        .toList();
+    }
+
+    List<String> groupNames() throws IOException {
+        return describe("GROUPS").stream()
+                .map(map -> Server.text(value(map, "name")))
                 .toList();
     }
 

@@ -28,9 +28,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,16 +45,23 @@ public final class Server implements AutoCloseable {
     private static final Pattern PASSING =
             Pattern.compile("NOLEADER|NOTLEADER|UNCERTAIN|LOADING|CONFLICT|NOGROUP|ERR no such key");
 
-    private record Awaited(Object command, Object key, Consumer<Reply> action) {}
+    /** Makes a new connection. */
+    public interface Connector {
+        NodeConnection open() throws IOException;
+    }
+
+    /** What to do with the reply to a pipelined command. It must not use this server. */
+    interface ReplyAction {
+        void accept(Reply reply) throws IOException;
+    }
 
     final String name;
 
-    private final Supplier<ServerAddress> address;
-    private final Access access;
+    private final Connector connector;
     private final int database;
     private final long timeoutNs;
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
-    private final ArrayDeque<Awaited> awaited = new ArrayDeque<>();
+    private final ArrayDeque<ReplyAction> awaited = new ArrayDeque<>();
     private @Nullable NodeConnection connection;
 
     /** Null unless it is a quorumlog cluster. */
@@ -66,10 +71,12 @@ public final class Server implements AutoCloseable {
     List<String> otherDatabases = List.of();
     private Map<String, String> info = Map.of();
 
-    public Server(String name, Supplier<ServerAddress> address, Access access, int database, Duration timeout) {
+    /** The strings of HELLO's reply, which every user may have; empty unless it denies INFO. */
+    private List<String> hello = List.of();
+
+    public Server(String name, Connector connector, int database, Duration timeout) {
         this.name = name;
-        this.address = address;
-        this.access = access;
+        this.connector = connector;
         this.database = database;
         timeoutNs = timeout.toNanos();
     }
@@ -80,7 +87,8 @@ public final class Server implements AutoCloseable {
                         "(?:redis|valkey)(s?)://(?:([^:]*)(?::(.*))?@)?([^:/@\\[]+|\\[.+])(?::([0-9]{1,5}))?(?:/([0-9]{1,5})?)?")
                 .matcher(url);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("the URL must be redis[s]://[user@]host[:port][/database]");
+            throw new IllegalArgumentException(
+                    "the URL must look like redis://host:6379/0 or, for TLS, rediss://host; user@ may precede the host");
         }
         String user = decoded(parts.group(2), "default");
         String password = decoded(parts.group(3), environment.getOrDefault("QUORUMLOG_REDIS_PASSWORD", ""));
@@ -98,17 +106,35 @@ public final class Server implements AutoCloseable {
         ServerAddress address = ServerAddress.parseList(parts.group(4) + ":" + decoded(parts.group(5), "6379"))
                 .get(0);
         int database = Integer.parseInt(decoded(parts.group(6), "0"));
-        return new Server(address + "/" + database, () -> address, access, database, timeout);
+        Access login = access;
+        return new Server(
+                address + "/" + database,
+                () -> NodeConnection.open(address, login, System.nanoTime() + CONNECT_NS),
+                database,
+                timeout);
     }
 
     private static String decoded(@Nullable String part, String otherwise) {
+        // The decoder's own message would quote a part of the password.
+        if (part != null && part.replaceAll("%\\p{XDigit}{2}", "").contains("%")) {
+            throw new IllegalArgumentException(
+                    "a % in the URL's user or password must be written as %25; or set QUORUMLOG_REDIS_PASSWORD");
+        }
         return part == null || part.isEmpty() ? otherwise : URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
     }
 
     /** Finds out what it is. */
     void identify() throws IOException {
-        call("PING");
+        if (attempt("PING") instanceof Reply.Failure failure && !failure.code().equals("NOPERM")) {
+            checked(failure, "PING");
+        }
         info = attempt("INFO") instanceof Reply.Bulk text ? StatusText.values(text.text()) : Map.of();
+        hello = info.isEmpty() && attempt("HELLO") instanceof Reply.Array values
+                ? values.values().stream()
+                        .filter(Reply.Bulk.class::isInstance)
+                        .map(Server::text)
+                        .toList()
+                : List.of();
         String id = info.containsKey("commit_index") ? info.get("cluster_id") : null;
         if (clusterId != null && !clusterId.equals(id)) {
             throw new StreamException(name + " now belongs to another cluster");
@@ -120,7 +146,36 @@ public final class Server implements AutoCloseable {
                 .toList();
     }
 
-    boolean isRedisWith(String key, String value) {
+    boolean deniesInfo() {
+        return info.isEmpty();
+    }
+
+    boolean hidesRole() {
+        return info.isEmpty() && !hello.contains("role");
+    }
+
+    boolean isReplica() {
+        return isRedisWith("role", "slave") || hello.contains("replica");
+    }
+
+    boolean isShard() {
+        return isRedisWith("cluster_enabled", "1") || hello.contains("cluster");
+    }
+
+    /** A figure of INFO; 0 if it has none. */
+    long figure(String key) {
+        return Math.max(0, StatusText.number(info, key));
+    }
+
+    /** The replication IDs, which a Redis shares with its replicas and with the one that succeeds it. */
+    List<String> replicationIds() {
+        return Stream.of("master_replid", "master_replid2")
+                .map(key -> clusterId == null ? info.getOrDefault(key, "") : "")
+                .filter(id -> !id.matches("0*"))
+                .toList();
+    }
+
+    private boolean isRedisWith(String key, String value) {
         return clusterId == null && value.equals(info.get(key));
     }
 
@@ -147,9 +202,10 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Changes when a Redis restarts or fails over. If it hides that, every run of the copy has another one. */
+    /** Changes when a Redis restarts, fails over or evicts a key. If it hides that, every run of the copy has another one. */
     String runId() {
-        return clusterId == null ? info.getOrDefault("run_id", UNKNOWN_RUN) : "";
+        long evicted = figure("evicted_keys");
+        return clusterId == null ? info.getOrDefault("run_id", UNKNOWN_RUN) + (evicted == 0 ? "" : "+" + evicted) : "";
     }
 
     Set<String> streams(final String pattern) throws IOException {
@@ -167,10 +223,16 @@ public final class Server implements AutoCloseable {
         return clusterId != null ? clusterId : name;
     }
 
-    /** Pipelines a command. The action must not use this server. */
-    void send(Consumer<Reply> action, Object... words) throws IOException {
+    /** Pipelines a command that must succeed. */
+    void send(ReplyAction action, Object... words) throws IOException {
+        Object command = words[0];
+        Object key = words[Math.min(1, words.length - 1)];
+        sendUnchecked(reply -> action.accept(checked(reply, command, key)), words);
+    }
+
+    void sendUnchecked(ReplyAction action, Object... words) throws IOException {
         encode(words);
-        awaited.add(new Awaited(words[0], words[Math.min(1, words.length - 1)], action));
+        awaited.add(action);
         if (awaited.size() >= WINDOW) {
             drainTo(WINDOW / 2);
         }
@@ -186,8 +248,7 @@ public final class Server implements AutoCloseable {
 
     private void drainTo(int left) throws IOException {
         while (awaited.size() > left) {
-            Awaited next = awaited.remove();
-            next.action.accept(checked(receive(), next.command, next.key));
+            awaited.remove().accept(receive());
         }
     }
 
@@ -245,7 +306,7 @@ public final class Server implements AutoCloseable {
 
     private NodeConnection flush() throws IOException {
         if (connection == null) {
-            connection = NodeConnection.open(address.get(), access, System.nanoTime() + CONNECT_NS);
+            connection = connector.open();
             if (database != 0) {
                 connection.send(Requests.of("SELECT", Integer.toString(database)), System.nanoTime() + timeoutNs);
                 checked(connection.receive(System.nanoTime() + timeoutNs), "SELECT");

@@ -1,21 +1,24 @@
 package io.quorumlog.client.cli.migrate;
 
 import io.quorumlog.client.streams.MessageId;
+import io.quorumlog.client.streams.StreamException;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 
 /** Copies one stream's messages and counters. Each step can be repeated after a failure. */
-record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntConsumer onMessages) {
+record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntConsumer onMessages, Findings misfits) {
     /** A refused message must stop the later ones, because a gap can never be filled. */
     void copy(MessageId after, MessageId last) throws IOException {
         Server out = target.server();
         boolean isRedis = out.clusterId == null;
         Pages pages = source.messages(after, last, maxCount);
         Object previous = after;
+        AtomicBoolean hasGap = new AtomicBoolean();
         for (List<Reply> page = pages.nextPage(); !page.isEmpty(); page = pages.nextPage()) {
             if (isRedis) {
                 if (!previous.equals(after)) {
@@ -30,13 +33,27 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
                                 ? List.of("XADD", target.key(), parts.get(0))
                                 : List.of("XADD", target.key(), "IFLAST", previous, parts.get(0)));
                 words.addAll(StreamReplies.array(parts.get(1), 2));
-                out.write(words.toArray());
+                Reply id = parts.get(0);
+                out.sendUnchecked(reply -> onAdded(id, reply, hasGap), words.toArray());
                 previous = parts.get(0);
             }
             if (isRedis) {
                 out.write("EXEC");
             }
             onMessages.accept(page.size());
+        }
+    }
+
+    /** After a message that is too large, the rest is sent only to find the others that are. */
+    private void onAdded(Reply id, Reply reply, AtomicBoolean hasGap) throws IOException {
+        if (reply instanceof Reply.Failure failure && failure.code().equals("TOOBIG")) {
+            hasGap.set(true);
+            misfits.add("message " + Server.text(id) + " of stream " + Server.shown(source.key()) + " is too large ("
+                    + failure.text() + "); raise that setting, or delete the message");
+        } else if (!(hasGap.get()
+                && reply instanceof Reply.Failure failure
+                && failure.code().equals("CONFLICT"))) {
+            target.server().checked(reply, "XADD", target.key());
         }
     }
 
@@ -54,14 +71,23 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
     }
 
     /** Makes the target equal to the source, and compares all messages. */
-    void finish(RemoteStream.Counters wanted) throws IOException {
+    void finish(RemoteStream.Counters wanted, List<String> foreignGroups) throws IOException {
         if (!reconcile(wanted)) {
-            target.server().write("DEL", target.key());
+            delete(foreignGroups);
             copy(MessageId.ZERO, wanted.lastId());
             if (!reconcile(wanted)) {
                 throw new IOException(Migration.changed(source));
             }
         }
+    }
+
+    void delete(List<String> foreignGroups) throws IOException {
+        if (!foreignGroups.isEmpty()) {
+            throw new StreamException("the copy of stream " + Server.shown(source.key()) + " must be deleted, but only "
+                    + target.server().name + " has its groups " + Findings.ofNames(foreignGroups)
+                    + "; destroy them, or leave the stream out with --match");
+        }
+        target.server().call("DEL", target.key());
     }
 
     /** Returns false if only a new copy can help. */
@@ -72,7 +98,7 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
             out.write("XGROUP", "CREATE", target.key(), "", 0, "MKSTREAM");
             out.write("XGROUP", "DESTROY", target.key(), "");
         }
-        if ((found != null && found.lastId().isAfter(wanted.lastId())) || !deleteExtraMessages(wanted.lastId())) {
+        if ((found != null && found.lastId().isAfter(wanted.lastId())) || !deleteExtraMessages(wanted)) {
             return false;
         }
         if (wanted.equals(target.counters())) {
@@ -90,9 +116,11 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
     }
 
     /** Returns whether the rest is equal. */
-    private boolean deleteExtraMessages(MessageId last) throws IOException {
+    private boolean deleteExtraMessages(RemoteStream.Counters wanted) throws IOException {
+        MessageId last = wanted.lastId();
         Pages originals = source.messages(MessageId.ZERO, last, maxCount);
-        List<Reply> original = originals.next();
+        long left = wanted.length();
+        List<Reply> original = next(originals, left--);
         target.server()
                 .write(
                         "XTRIM",
@@ -102,7 +130,7 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
         Pages copies = target.messages(MessageId.ZERO, last, maxCount);
         for (List<Reply> copy = copies.next(); !copy.isEmpty(); copy = copies.next()) {
             if (copy.equals(original)) {
-                original = originals.next();
+                original = next(originals, left--);
                 onMessages.accept(1);
             } else if (original.isEmpty() || Pages.id(original).isAfter(Pages.id(copy))) {
                 target.server().write("XDEL", target.key(), copy.get(0));
@@ -111,5 +139,14 @@ record StreamCopy(RemoteStream source, RemoteStream target, int maxCount, IntCon
             }
         }
         return original.isEmpty();
+    }
+
+    /** A stream that is evicted while it is compared must not look as if its messages had been deleted. */
+    private List<Reply> next(Pages originals, long left) throws IOException {
+        List<Reply> original = originals.next();
+        if (original.isEmpty() && left > 0) {
+            throw new IOException(Migration.changed(source));
+        }
+        return original;
     }
 }

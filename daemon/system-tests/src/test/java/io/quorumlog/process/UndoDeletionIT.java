@@ -1,0 +1,114 @@
+package io.quorumlog.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.backup.Chain;
+import io.quorumlog.codec.record.Level;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The manual's steps after a FLUSHALL, on a cluster that compacts. */
+@Tag("slow")
+final class UndoDeletionIT {
+    private static final String LARGE = "x".repeat(900_000);
+
+    @RegisterExtension
+    final ProcessCluster cluster = new ProcessCluster(1).setting("initial-compaction", "on");
+
+    @RegisterExtension
+    final ProcessCluster spare = new ProcessCluster(1).setting("join", true).setting("read-only", true);
+
+    private ToolRun restore(final Path backup, final String... flags) throws IOException {
+        final List<String> arguments = new ArrayList<>(spare.arguments(1));
+        arguments.addAll(List.of("--restore", backup.toString()));
+        arguments.addAll(List.of(flags));
+        return ToolRun.run(spare, Version.TODAY.script("node", arguments), "");
+    }
+
+    private static void write(final RespClient client) {
+        IntStream.range(0, 50).forEach(i -> client.call("XADD", "capped", "MAXLEN", 3, "*", "f", LARGE));
+    }
+
+    @Test
+    void everyMessageComesBackWithItsSettings() throws IOException {
+        final Path backup = cluster.directory().resolve("backup");
+        final String state = cluster.directory().resolve("state").toString();
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            for (int round = 0; round < 5; round++) {
+                write(client);
+                ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+            }
+            final long lastBackedUp = cluster.figure(1, "last_index");
+            IntStream.range(0, 3).forEach(i -> write(client));
+            Stream.of("jobs", "busy", "aged").forEach(key -> client.call("XADD", key, "*", "f", "v"));
+            client.call("XGROUP", "CREATE", "jobs", "g", 0);
+            client.call("XGROUP", "POLICY", "jobs", "g", "REDELIVER", 1000, "MAXDELIVER", 1, "DEADLETTER", "dead");
+            final List<Object> messages =
+                    List.of(client.call("XRANGE", "capped", "-", "+"), client.call("XRANGE", "jobs", "-", "+"));
+            client.sendRaw(
+                    "XREADGROUP GROUP g c STREAMS jobs >\r\nXCFGSET aged MAXAGE 1000\r\nFLUSHALL\r\nXADD busy * f new\r\n");
+            IntStream.range(0, 4).forEach(i -> assertFalse(client.receive() instanceof RespClient.Failure));
+            ProcessCluster.untilTrue("compaction", () -> cluster.figure(1, "log_bytes") < 240 << 20);
+            assertTrue(cluster.figure(1, "first_index") < lastBackedUp);
+            assertTrue(client.call("METRICS").toString().contains("quorumlog_last_backup_age_seconds "));
+
+            ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+            assertEquals(1, Chain.list(backup).size());
+            restore(
+                            backup,
+                            "--before",
+                            restore(backup, "--list")
+                                    .output()
+                                    .replaceFirst("(?s).*--before (\\d+)  all streams.*", "$1"))
+                    .expect(0, "4, with 6 messages");
+            spare.startAll();
+            final String url = "redis://" + spare.clientAddress(1);
+            ToolRun.client(cluster, "", "import", url, "--state", state, "--finish")
+                    .expect(1, "--skip-existing");
+            final ToolRun imported =
+                    ToolRun.client(cluster, "", "import", url, "--state", state, "--finish", "--skip-existing");
+            imported.expect(0, "1 groups and 1 pending messages");
+            imported.expect(0, "deleted at once: the messages of stream 'aged'");
+            imported.expect(0, "the target has already: 'busy'");
+            assertTrue(messages.equals(
+                    List.of(client.call("XRANGE", "capped", "-", "+"), client.call("XRANGE", "jobs", "-", "+"))));
+            ProcessCluster.untilTrue(
+                    "the dead letter", () -> client.call("XLEN", "dead").equals(1L));
+        }
+    }
+
+    @Test
+    void commandsStayWithTheClusterThatTheyWereGiven() throws IOException {
+        cluster.startAll();
+        spare.setting("join", false)
+                .setting("read-only", false)
+                .setting("cluster", "1=127.0.0.1:" + spare.peerPort(1) + ":" + cluster.clientPort(1))
+                .setting("client-listen", spare.clientPort(1))
+                .startAll();
+        spare.awaitLevel(Level.NEWEST);
+        final Path backup = cluster.directory().resolve("backup");
+        ToolRun.client(spare, "", "backup", backup.toString()).expect(0, "000001-");
+        assertEquals(
+                spare.status(1).get("cluster_id"),
+                Chain.read(Chain.list(backup).get(0)).clusterId());
+        try (RedisServer redis = new RedisServer(cluster.directory());
+                RespClient source = redis.client()) {
+            source.call("XADD", "s", 1, "f", "v");
+            ToolRun.client(spare, "", "import", redis.url(), "--state", backup + "/state")
+                    .expect(0, "copied 1 new");
+        }
+        assertEquals(List.of(0L, 1L), List.of(cluster.figure(1, "streams"), spare.figure(1, "streams")));
+        ToolRun.client(spare, "", "backup", "").expect(2, "DIR is empty");
+    }
+}
