@@ -735,7 +735,7 @@ public final class Raft {
     }
 
     /** Returns true if one flush has taken so long that another member should lead. */
-    boolean isDiskStalled() {
+    public boolean isDiskStalled() {
         return isUnflushedForLongerThan(RaftLimits.STALLED_DISK_TIMEOUTS * config.electionTimeoutNs());
     }
 

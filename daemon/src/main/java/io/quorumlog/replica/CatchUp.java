@@ -48,7 +48,7 @@ final class CatchUp {
     boolean isCaughtUp(final Raft raft, final long nowNs) {
         return raft.role() == RoleKind.LEADER
                 ? hasCommittedInTerm(raft)
-                : hasCaughtUp && nowNs - caughtUpAsOfNs <= behindNs;
+                : hasCaughtUp && !raft.isDiskStalled() && nowNs - caughtUpAsOfNs <= behindNs;
     }
 
     /** Until a new leader has committed an entry of its own, its commit index may be far too low. */

@@ -90,6 +90,7 @@ public final class Replica implements ReplicaPort {
     private final TrimHistory trims;
 
     private final CatchUp catchUp;
+    private final HungDiskGuard hungDisk;
     private final ReplicatedTable table;
     private final Proposer proposer;
     private final MemberCapacity capacity;
@@ -260,6 +261,7 @@ public final class Replica implements ReplicaPort {
         final LagCollector lags = new LagCollector(
                 raft, log, table.rows(), streams, new LossWarnings(streams, surroundings::onGroupWarning));
         measures = new ReplicaMetrics(config, raft, lags);
+        hungDisk = new HungDiskGuard(config.electionTimeoutNs(), nowNs);
         clusterIdCheck = new ClusterIdCheck(config, log, raft, directory);
         final Function<BackgroundTask, ReadingTask> reading =
                 task -> new ReadingTask(task, log.reader().reads(), proposer);
@@ -376,6 +378,9 @@ public final class Replica implements ReplicaPort {
         if (message instanceof MembersMessage members) {
             membershipTracker.onMessage(members);
             followMembership();
+            return;
+        }
+        if (message instanceof AppendEntries entries && hungDisk.drops(entries, raft, nowNs)) {
             return;
         }
         trace.onMessage(from, message);

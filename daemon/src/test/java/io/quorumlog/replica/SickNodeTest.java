@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.replica.ScriptedCluster.Member;
 import io.quorumlog.session.DrainStage;
 import io.quorumlog.table.TableLimits;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,36 @@ final class SickNodeTest {
         client.send(request);
         cluster.run(9 * ELECTION_TIMEOUT_MS);
         assertEquals("", client.replies());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void requestsEndIfAHungDiskIsNeededForTheMajority(final boolean isThirdDown) {
+        follower.isDiskHung = true;
+        third.isDiskHung = !isThirdDown;
+        if (isThirdDown) {
+            cluster.cutOff(third);
+        }
+        final List<ReplicaClient> clients = List.of(sendAt(leader, "XADD s * f v"), sendAt(follower, "XADD s * f v"));
+        cluster.run(23 * ELECTION_TIMEOUT_MS);
+        assertEquals(List.of(1L, 1L), clients.stream().map(SickNodeTest::errors).toList());
+        assertFalse(leader.replica.isLeader() || follower.replica.figures().isCaughtUp());
+
+        follower.isDiskHung = false;
+        cluster.leader(List.of(leader, follower));
+        assertTrue(follower.connect().ask("XADD s * f v").startsWith("$"));
+    }
+
+    @Test
+    void waitForMemoryEndsDuringAnOutage() {
+        cluster.cutOff(follower);
+        final List<ReplicaClient> clients = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            clients.add(follower.connect());
+            clients.get(i).send("DEL" + (" " + "k".repeat(250)).repeat(2000));
+        }
+        cluster.run(22 * ELECTION_TIMEOUT_MS);
+        assertEquals(150, clients.stream().mapToLong(SickNodeTest::errors).sum());
     }
 
     @Test

@@ -158,6 +158,11 @@ public final class Forwarder implements LogListener {
         requestProbe();
     }
 
+    /** Whether there is no leader, or none has confirmed a majority for two election timeouts. */
+    boolean isOutOfReach() {
+        return consensus.reachableLeaderId() == 0 || (busy > 0 && ticks - probedTick > 2 * TICKS_PER_TIMEOUT);
+    }
+
     private void requestProbe() {
         probe = probe <= 0 ? consensus.requestFreshRead() : probe;
     }

@@ -137,7 +137,21 @@ final class OriginConnection implements Origin {
         } else {
             hasCurrent = requests.add(request, command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0);
         }
-        return hasCurrent ? null : Outcome.POLL;
+        return hasCurrent ? null : awaitMemory(command);
+    }
+
+    /** During an outage, that wait counts too. Otherwise the connections of clients that have given up would pile up. */
+    private Outcome awaitMemory(final Command command) {
+        final long deadlineNs = Math.min(context.sharedDeadlineNs(), context.failoverDeadlineNs(context.arrivedNs()));
+        if (!pending.isEmpty() || consensus.nowNs() < deadlineNs || !forwarder.isOutOfReach()) {
+            return Outcome.POLL;
+        }
+        if (command == Command.EXEC) {
+            context.transaction().end();
+        }
+        context.replies().error(NO_LEADER);
+        onGivenUp();
+        return Outcome.TAKEN;
     }
 
     private int flags(final Command command, final Handler handler) {
