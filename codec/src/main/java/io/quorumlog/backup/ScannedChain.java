@@ -26,27 +26,19 @@ public record ScannedChain(Chain chain, @Nullable BrokenChainException damage, L
         final List<String> notes = new ArrayList<>();
         Chain chain =
                 new Chain(directory, listed.clusterId(), listed.lastIndex(), listed.completeMs(), listed.segments());
-        for (int i = 0; i < files.size(); i++) {
+        for (final Path file : files) {
             final int number = chain.segments().size();
-            try {
-                final Chain longer = files.get(i).equals(chain.segmentFile(number)) ? extend(chain) : null;
-                if (longer != null) {
-                    chain = longer;
-                    notes.add(files.get(i)
-                            + " is used, although the MANIFEST beside it is older; a later segment may be missing");
-                } else if (i == files.size() - 1 && files.get(i).equals(chain.segmentFile(number))) {
-                    notes.add(files.get(i) + " is left out, because its run or upload did not finish");
-                } else {
-                    throw new IOException(
-                            "is missing or incomplete, although " + files.get(files.size() - 1) + " follows it");
-                }
-            } catch (FileSystemException e) {
-                throw e;
-            } catch (IOException e) {
-                return new ScannedChain(
-                        chain,
-                        new BrokenChainException(chain.segmentFile(number) + ": " + e.getMessage(), chain, number),
-                        notes);
+            final Path last = files.get(files.size() - 1);
+            final Chain longer = file.equals(chain.segmentFile(number)) ? extend(chain) : null;
+            if (longer != null) {
+                chain = longer;
+                notes.add(file + " is used, although the MANIFEST beside it is older; a later segment may be missing");
+            } else if (last.equals(chain.segmentFile(number))) {
+                notes.add(file + " is left out: it is incomplete or damaged, as after an interrupted run or upload");
+            } else {
+                final String reason =
+                        chain.segmentFile(number) + " is missing or damaged, although " + last + " follows it";
+                return new ScannedChain(chain, new BrokenChainException(reason, chain, number), notes);
             }
         }
         return new ScannedChain(chain, null, notes);
@@ -62,7 +54,7 @@ public record ScannedChain(Chain chain, @Nullable BrokenChainException damage, L
         }
     }
 
-    /** Adds the next segment. Returns null if that ends within a batch. */
+    /** Adds the next segment. Returns null if that is damaged, or ends within a batch. */
     private static @Nullable Chain extend(final Chain chain) throws IOException {
         final Batches batches = new Batches(chain.lastIndex() + 1);
         final CRC32C crc = new CRC32C();
@@ -83,6 +75,10 @@ public record ScannedChain(Chain chain, @Nullable BrokenChainException damage, L
                     lastChecksum = batches.lastChecksum();
                 }
             }
+        } catch (FileSystemException e) {
+            throw e;
+        } catch (IOException e) {
+            return null;
         }
         if (size == 0 || wholeBytes != size) {
             return null;

@@ -99,9 +99,10 @@ class ChainTest {
         assertBroken(chain);
         Files.delete(chain.segmentFile(1));
         assertBroken(chain);
-        third[39] ^= 1;
-        Files.write(Files.move(chain.segmentFile(2), chain.segmentFile(1)), third);
+        Files.write(chain.segmentFile(1), new byte[4096]);
         assertBroken(chain);
+        Files.delete(chain.segmentFile(2));
+        assertEquals(torn, ScannedChain.read(chain.directory()));
     }
 
     private static void assertBroken(final Chain chain) throws IOException {

@@ -152,6 +152,7 @@ final class Node {
         RemovedMarker.check(config.dataDir());
         RestoreMarker.check(config.dataDir());
         assembly.checkTraceWritable();
+        assembly.checkReadOnlyHasData();
         final NodePorts listeners = new NodePorts(config);
         final InetAddress bindAddress = listeners.bindAddress();
         final NodeIdentity identity = new NodeIdentity(config.nodeId(), config.membership());

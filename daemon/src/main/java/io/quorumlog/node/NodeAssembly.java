@@ -24,6 +24,7 @@ import io.quorumlog.store.directory.FlushThread;
 import io.quorumlog.store.directory.OpenedLog;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +65,7 @@ final class NodeAssembly {
             final IntConsumer onRemoved)
             throws IOException, CannotStartException {
         if (config.isReadOnly() && (log.lastIndex() == 0 || log.membership().size() > 1)) {
-            throw new CannotStartException(
-                    "read-only=true needs the data of a cluster of one member, but " + config.dataDir()
-                            + (log.lastIndex() == 0 ? " is empty" : " has several members")
-                            + "; make such a directory with --restore",
-                    null);
+            throw notRestored(log.lastIndex() == 0 ? "has no entries" : "has several members");
         }
         final SecureRandom random = new SecureRandom();
         final SplittableRandom timeouts = new SplittableRandom(random.nextLong());
@@ -102,6 +99,21 @@ final class NodeAssembly {
                 SystemNanoClock.INSTANCE.nanoTime());
         events.start(replica, new LoopFlusher(flushThread));
         return replica;
+    }
+
+    /** To be called before the log is opened, because a restore needs a directory that is still empty. */
+    void checkReadOnlyHasData() throws CannotStartException {
+        final String[] files = config.isReadOnly() ? config.dataDir().toFile().list() : null;
+        if (config.isReadOnly() && (files == null ? Files.notExists(config.dataDir()) : files.length == 0)) {
+            throw notRestored("is empty");
+        }
+    }
+
+    private CannotStartException notRestored(final String state) {
+        return new CannotStartException(
+                "read-only=true needs the data of a cluster of one member, but " + config.dataDir() + " " + state
+                        + "; use --restore to make that in an empty directory",
+                null);
     }
 
     void checkTraceWritable() throws CannotStartException {

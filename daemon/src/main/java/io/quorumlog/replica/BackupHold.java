@@ -15,19 +15,23 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * The entries that compaction keeps for the next backup. They are named by one row, so the hold survives restarts and failovers:
- * {@code 'b' → cluster ID (8) | first index (8) | start of the hold (8) | time of the last backup (8)}.
+ * {@code 'b' → cluster ID (8) | index and time of the last backup (16) | the same for a running one (16)}.
  */
 @NullMarked
 final class BackupHold {
     static final long NONE = Long.MAX_VALUE;
 
-    private static final long LIFE_MS = TimeUnit.HOURS.toMillis(48);
+    private static final long DONE_LIFE_MS = TimeUnit.HOURS.toMillis(48);
+
+    /** A running backup renews its hold, so one that has failed soon holds nothing. */
+    private static final long RUNNING_LIFE_MS = TimeUnit.MINUTES.toMillis(10);
+
     private static final byte TYPE = 'b';
     private static final int CLUSTER = 0;
-    private static final int INDEX = 8;
-    private static final int SINCE = 16;
-    private static final int LAST_BACKUP = 24;
-    private static final int VALUE_BYTES = 32;
+    private static final int DONE = 8;
+    private static final int RUNNING = 24;
+    private static final int TIME = 8;
+    private static final int VALUE_BYTES = 40;
 
     private final ReplicaLog log;
     private final RowMap rows;
@@ -49,27 +53,43 @@ final class BackupHold {
         if (!find()) {
             return streams.isLoading() ? log.firstIndex() : NONE;
         }
-        // A leader that distrusts its clock keeps the hold. One that a wrong clock has dated far ahead must still end.
-        final long sinceMs = field(SINCE);
-        return streams.isDue(sinceMs + LIFE_MS) || sinceMs > streams.nowMs() + LIFE_MS ? NONE : field(INDEX);
+        return Math.min(held(DONE, DONE_LIFE_MS), held(RUNNING, RUNNING_LIFE_MS));
+    }
+
+    /** A leader that distrusts its clock keeps a hold. One that a wrong clock has dated far ahead must still end. */
+    private long held(final int hold, final long lifeMs) {
+        final long sinceMs = field(hold + TIME);
+        return sinceMs == 0 || streams.isDue(sinceMs + lifeMs) || sinceMs > streams.nowMs() + lifeMs
+                ? NONE
+                : field(hold);
     }
 
     long lastBackupAgeMs() {
-        return find() && field(LAST_BACKUP) != 0
-                ? Math.max(0, streams.nowMs() - field(LAST_BACKUP))
+        return find() && field(DONE + TIME) != 0
+                ? Math.max(0, streams.nowMs() - field(DONE + TIME))
                 : NodeStatus.UNKNOWN;
     }
 
-    /** A backup will read from this index on. Backups that fail do not prolong a hold. Returns false if Raft accepts nothing now. */
-    boolean onStart(final long index) {
-        final long held = firstIndex();
-        return store(
-                Math.min(held, index), held == NONE ? streams.nowMs() : field(SINCE), find() ? field(LAST_BACKUP) : 0);
-    }
-
-    /** A backup ends with this entry, which the next one compares. Returns false if Raft accepts nothing now. */
-    boolean onDone(final long index) {
-        return store(index, streams.nowMs(), streams.nowMs());
+    /**
+     * Returns false if Raft accepts nothing now.
+     *
+     * @param index from which a running backup reads, or with which a finished one ends; the next one compares that entry
+     */
+    boolean record(final long index, final boolean isDone) {
+        if (!proposer.reserveDeletion(TableEntry.EFFECT_HEADER_LENGTH + buffer.capacity())) {
+            return false;
+        }
+        buffer.setMemory(1, VALUE_BYTES, (byte) 0);
+        if (!isDone && find()) {
+            buffer.putBytes(1, row.buffer(), row.valueOffset(), VALUE_BYTES);
+        }
+        final int hold = 1 + (isDone ? DONE : RUNNING);
+        buffer.putLong(1 + CLUSTER, log.clusterIdLow(), LITTLE_ENDIAN);
+        buffer.putLong(hold, index, LITTLE_ENDIAN);
+        buffer.putLong(hold + TIME, streams.nowMs(), LITTLE_ENDIAN);
+        proposer.put(buffer, 1, VALUE_BYTES);
+        proposer.endBatch();
+        return true;
     }
 
     /** A restored or recovered cluster has the row of its predecessor, whose backups it can't continue. */
@@ -79,18 +99,5 @@ final class BackupHold {
 
     private long field(final int offset) {
         return row.buffer().getLong(row.valueOffset() + offset, LITTLE_ENDIAN);
-    }
-
-    private boolean store(final long index, final long sinceMs, final long lastBackupMs) {
-        if (!proposer.reserveDeletion(TableEntry.EFFECT_HEADER_LENGTH + buffer.capacity())) {
-            return false;
-        }
-        buffer.putLong(1 + CLUSTER, log.clusterIdLow(), LITTLE_ENDIAN);
-        buffer.putLong(1 + INDEX, index, LITTLE_ENDIAN);
-        buffer.putLong(1 + SINCE, sinceMs, LITTLE_ENDIAN);
-        buffer.putLong(1 + LAST_BACKUP, lastBackupMs, LITTLE_ENDIAN);
-        proposer.put(buffer, 1, VALUE_BYTES);
-        proposer.endBatch();
-        return true;
     }
 }

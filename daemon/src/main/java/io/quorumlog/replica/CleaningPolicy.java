@@ -177,9 +177,10 @@ final class CleaningPolicy {
         }
         if (end > held && nowNs >= nextWarningNs) {
             nextWarningNs = nowNs + WARNING_PAUSE_NS;
-            warnings.accept("compaction deletes entries that the last backup lacks, because the disk of member "
-                    + capacity.limiting(DiskUse.MESSAGES).member + " is nearly full. A deletion before entry " + end
-                    + " may be impossible to undo. Take a backup now, and then more often, or add disk space");
+            warnings.accept(
+                    "compaction deletes entries that the last backup lacks, because a member's disk is nearly full. A deletion before entry "
+                            + end
+                            + " may be impossible to undo. Take a backup now, and then more often, or add disk space");
         }
         stepEnd = end;
         isStepOpen = true;
@@ -187,14 +188,17 @@ final class CleaningPolicy {
         cleaner.start(end);
     }
 
-    /** Whether writes would soon be refused, although what the backup does not need has been cleaned and deleted. */
+    /**
+     * Whether a voter will soon refuse writes, although what the backup does not need has been cleaned and deleted. One is enough: if
+     * another one fails while it is full, not even a trim can be committed.
+     */
     private boolean mustGiveWay(final long held, final long nowNs) {
+        final long room = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE);
         return held != BackupHold.NONE
-                && capacity.room(DiskUse.MESSAGES) < capacity.fileBytes()
+                && room < capacity.fileBytes()
                 && (stepEnd > backupHold.firstIndex()
                         || (nowNs - activeNs >= RETRY_NS
-                                && (capacity.room(DiskUse.MESSAGES) < 0
-                                        || Math.min(held, bestEnd(held, false)) <= log.releasedBefore())));
+                                && (room < 0 || Math.min(held, bestEnd(held, false)) <= log.releasedBefore())));
     }
 
     /** The next entry of a full follower that a snapshot would free; 0 if there is none. */

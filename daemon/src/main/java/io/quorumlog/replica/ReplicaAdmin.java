@@ -56,7 +56,7 @@ record ReplicaAdmin(
     @Override
     public boolean recordBackup(final long index, final boolean isDone) {
         onSpaceReleased();
-        return isDone ? backupHold.onDone(index) : backupHold.onStart(index);
+        return backupHold.record(index, isDone);
     }
 
     @Override

@@ -74,6 +74,8 @@ final class BackupHoldTest {
         write();
         assertTrue(member.log.firstIndex() <= 1);
         assertTrue(member.ask("STATUS").contains(" last_backup_age_ms: "));
+        passHours(1);
+        assertTrue(member.log.baseIndex() > 1);
     }
 
     @Test
@@ -132,6 +134,20 @@ final class BackupHoldTest {
 
         next.ask("BACKUP DONE " + next.log.lastIndex());
         cluster.await("compaction", () -> next.log.baseIndex() > backup);
+    }
+
+    @Test
+    void compactionGivesWayBeforeOneFollowerIsFull() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> TableLimits.DEFAULT);
+        final Member leader = cluster.awaitAllFollow();
+        leader.ask("COMPACTION auto", "XADD s * f v");
+        final long backup = leader.log.lastIndex();
+        leader.ask("BACKUP DONE " + backup);
+        for (int i = 0; i < 10; i++) {
+            leader.ask(GARBAGE);
+        }
+        cluster.except(leader).get(0).disk.free = 100 << 20;
+        cluster.await("compaction", () -> leader.log.baseIndex() > backup);
     }
 
     @Test

@@ -62,6 +62,7 @@ final class ImportSafetyIT {
         source.call("XADD", "c", 1, "f", "v");
         run(redis.url(), "--finish").expect(0, "the source has added since to 'a'");
         target.call("FLUSHALL");
+        target.call("XGROUP", "CREATE", "b", "g", "$", "MKSTREAM");
         source.call("XADD", "d", 1, "f", "v");
         run(redis.url(), "--finish")
                 .expect(1, ".state says that these streams are finished, but the cluster lacks them: 'a', 'b', 'c'");
@@ -95,6 +96,14 @@ final class ImportSafetyIT {
         run(redis.url(), "--finish").expect(0, "only the target has: 'own' of 'a'");
         assertEquals(1L, ((List<?>) target.call("XPENDING", "a", "own")).get(0));
         assertEquals(1, ((List<?>) target.call("XINFO", "GROUPS", "a")).size());
+    }
+
+    @Test
+    void replacedGroupAndACopyOfNothingAreReported() throws IOException {
+        run(redis.url()).expect(0, "copied 2 new");
+        Stream.of(source, target).forEach(side -> side.call("XGROUP", "CREATE", "a", "g", 0));
+        run(redis.url(), "--finish").expect(0, "the target's own groups 'g' of 'a'");
+        run(redis.url(), "--finish", "--skip-existing", "--state", "new").expect(1, "nothing is left to copy");
     }
 
     @Test

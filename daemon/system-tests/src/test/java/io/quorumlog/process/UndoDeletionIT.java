@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.backup.Chain;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.processes.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,6 +86,37 @@ final class UndoDeletionIT {
                     List.of(client.call("XRANGE", "capped", "-", "+"), client.call("XRANGE", "jobs", "-", "+"))));
             ProcessCluster.untilTrue(
                     "the dead letter", () -> client.call("XLEN", "dead").equals(1L));
+        }
+    }
+
+    @Test
+    void expiredStreamIsKeptByTheAdviceOfTheFirstPass() throws IOException {
+        final Path backup = cluster.directory().resolve("backup");
+        final String state = cluster.directory().resolve("state").toString();
+        final String url = "redis://" + spare.clientAddress(1);
+        cluster.startAll();
+        cluster.awaitLevel(Level.NEWEST);
+        try (RespClient client = cluster.client(1)) {
+            client.call("XADD", "s", 1, "f", "v");
+            client.call("PEXPIRE", "s", 1);
+            ProcessCluster.untilTrue("the expiry", () -> client.call("DBSIZE").equals(0L));
+            ToolRun.client(cluster, "", "backup", backup.toString()).expect(0, "000001-");
+            ToolRun.run(spare, Version.TODAY.script("node", spare.arguments(1)), "")
+                    .expect(1, "is empty; use --restore");
+            final String point =
+                    restore(backup, "--list").output().replaceFirst("(?s).*--before (\\d+)  stream 's'.*", "$1");
+            restore(backup, "--before", point).expect(0, "1, with 1 messages");
+            spare.startAll();
+            ToolRun.client(cluster, "", "import", url, "--state", state)
+                    .expect(0, "will delete at once: all of stream 's'");
+
+            spare.killAll();
+            FileTree.delete(spare.dataDir(1));
+            restore(backup, "--before", point, "--no-expiry").expect(0, "1, with 1 messages");
+            spare.startAll();
+            ToolRun.client(cluster, "", "import", url, "--state", state, "--trust-source", "--finish")
+                    .expect(0, "the same 1 streams");
+            assertEquals(List.of(1L, -1L), List.of(client.call("XLEN", "s"), client.call("TTL", "s")));
         }
     }
 

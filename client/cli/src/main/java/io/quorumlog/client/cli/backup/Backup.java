@@ -34,11 +34,13 @@ import org.jspecify.annotations.Nullable;
 /** One run of a backup. It continues the newest chain if it can. A new chain gets its name only when it is complete. */
 public final class Backup {
     private static final int MAX_DAMAGED_PAGES = 5;
+    private static final long RENEWAL_NS = Duration.ofMinutes(1).toNanos();
 
     private final Path directory;
     private final Path unfinished;
     private final Consumer<String> report;
     private final Consumer<String> warnings;
+    private Runnable renewHold = () -> {};
     private long copiedBytes;
 
     public Backup(Path directory, Consumer<String> report, Consumer<String> warnings) {
@@ -92,7 +94,8 @@ public final class Backup {
         for (int i = 0; chain == null; i++) {
             Chain start = i < candidates.size() ? candidates.get(i) : newChain(source.clusterId);
             copiedBytes = 0;
-            hold(client, "START", start.lastIndex());
+            renewHold = () -> hold(client, "START", start.lastIndex());
+            renewHold.run();
             try {
                 chain = start.directory().equals(unfinished) ? copy(start, source) : continueChain(start, source);
             } catch (RecordSource.Trimmed e) {
@@ -273,9 +276,14 @@ public final class Backup {
     private void copyNew(Batches start, RecordSource source, ChainWriter writer, ProgressLine progress)
             throws IOException {
         Batches batches = start;
+        long renewedNs = System.nanoTime();
         while (writer.lastIndex < source.commitIndex) {
             batches = next(batches, writer.lastIndex == 0 ? 0 : writer.lastIndex + 1, source);
             writer.add(batches);
+            if (System.nanoTime() - renewedNs > RENEWAL_NS) {
+                renewHold.run();
+                renewedNs = System.nanoTime();
+            }
             if (copiedBytes == 0 || copiedBytes >> 20 != (copiedBytes + batches.length()) >> 20) {
                 progress.show("copying: entry " + writer.lastIndex + " of " + source.commitIndex + ", "
                         + (copiedBytes >> 20) + " MiB");

@@ -37,7 +37,7 @@ final class CopyState implements AutoCloseable {
     private static final String GROUP = "group";
     private static final String FORMAT = "quorumlog-copy 2 ";
 
-    /** Of version 0.4, which has not listed the groups that it copied. */
+    /** Of version 0.4, which has fewer kinds of lines. */
     private static final String FIRST_FORMAT = "quorumlog-copy 1 ";
 
     final Map<String, MessageId> streams = new TreeMap<>();
@@ -88,13 +88,13 @@ final class CopyState implements AutoCloseable {
         return own;
     }
 
-    /** Whether a header has this purpose, apart from the address of a source that is a Redis. */
+    /** Whether a header has this purpose, apart from the source's address or cluster ID. */
     private static boolean isSameCopy(String header, String purpose) {
-        String address = "^[^ /]+/";
+        String address = "^[^ /]+";
         return (header.startsWith(FORMAT) || header.startsWith(FIRST_FORMAT))
                 && header.substring(FORMAT.length())
-                        .replaceFirst(address, "/")
-                        .equals(purpose.replaceFirst(address, "/"));
+                        .replaceFirst(address, "")
+                        .equals(purpose.replaceFirst(address, ""));
     }
 
     /** @param purpose the source, the target and the prefix */
@@ -181,13 +181,9 @@ final class CopyState implements AutoCloseable {
         source.replicationIds().forEach(id -> add(REPLICATION_ID, id));
     }
 
-    /** Whether a restart, a failover or an eviction has happened since the first run. */
+    /** Whether a restart, an eviction or a change of the source has happened since the first run. */
     boolean maySourceHaveLostData() {
-        return values(SOURCE_RUN).size() > 1;
-    }
-
-    boolean listsGroups() {
-        return header.startsWith(FORMAT);
+        return values(SOURCE_RUN).size() > 1 || values(SOURCE).stream().anyMatch(each -> !each.equals(firstSource()));
     }
 
     void addGroup(final String stream, final String group) {

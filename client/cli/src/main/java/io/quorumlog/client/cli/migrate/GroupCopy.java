@@ -28,21 +28,21 @@ final class GroupCopy {
         this.added = added;
     }
 
-    /** The target's groups that this copy has not made. */
-    static List<String> foreign(RemoteStream source, RemoteStream target, CopyState state) throws IOException {
+    /** Of the target's groups that this copy has not made, returns those that stay, and reports those that the source's replace. */
+    List<String> foreign(CopyState state, Findings replaced) throws IOException {
         List<String> names = new ArrayList<>(target.groupNames());
         // The group without a name only creates an empty stream.
         names.removeIf(name -> name.isEmpty() || state.hasGroup(source.key(), name));
-        if (!names.isEmpty()) {
-            for (String name : source.groupNames()) {
-                if (names.remove(name)
-                        && state.listsGroups()
-                        && !target.pending(name).next().isEmpty()) {
+        for (String name : names.isEmpty() ? List.<String>of() : source.groupNames()) {
+            String group = Server.shown(name) + " of " + Server.shown(target.key());
+            if (names.remove(name)) {
+                // Version 0.4 has not listed the groups that it copied before an interruption.
+                if (!target.pending(name).next().isEmpty() && !hasEqualPending(name)) {
                     throw new StreamException(
-                            "group " + Server.shown(name) + " of " + Server.shown(target.key()) + " was created on "
-                                    + target.server().name
+                            "group " + group + " was created on " + target.server().name
                                     + ", and has pending messages there; acknowledge them or destroy the group, so that the source's can replace it");
                 }
+                replaced.add(group);
             }
         }
         return names;

@@ -40,6 +40,7 @@ public final class Migration {
     private final Set<String> names;
     private final Preflight preflight;
     private final Findings keptGroups = new Findings();
+    private final Findings replacedGroups = new Findings();
     private final ProgressLine progress = new ProgressLine();
     private String activity = "copying";
     private int maxCount = Pages.MAX_COUNT;
@@ -106,7 +107,7 @@ public final class Migration {
                 summary.add(
                         "not copied yet: groups, deletions, empty streams and expiry; stop the source's clients, and run this again with --finish");
             }
-            summary.addAll(preflight.warnings(finishes));
+            summary.addAll(preflight.warnings(finishes, path));
             retry(() -> summary.addAll(flushAndListOmissions(state, finishes)));
             if (finishes) {
                 retry(() -> state.finish(all, selection.namesOnTarget("*")));
@@ -144,7 +145,7 @@ public final class Migration {
         if (!trustsSource) {
             throw new StreamException(
                     mismatch + "; if " + source.name
-                            + " has the same data, as its primary does, add --trust-source; otherwise use another --state file");
+                            + " has the same data, as its primary or another restore does, add --trust-source; otherwise use another --state file");
         }
     }
 
@@ -215,6 +216,10 @@ public final class Migration {
         if (!keptGroups.isEmpty()) {
             summary.add("kept: groups that only the target has: " + keptGroups.join(", "));
         }
+        if (!replacedGroups.isEmpty()) {
+            summary.add("replaced by the source's, with their positions and policies: the target's own groups "
+                    + replacedGroups.join(", "));
+        }
         // Policies come last, because they change the target.
         for (String name : source.clusterId == null ? Set.<String>of() : names) {
             retry(() -> lostPolicies +=
@@ -245,7 +250,9 @@ public final class Migration {
                     source.name + " may have lost messages of " + Server.shown(name)
                             + " in a restart, a failover or an eviction; leave it out with --match to keep their copies, or add --trust-source to delete them");
         }
-        List<String> foreign = found == null ? List.of() : GroupCopy.foreign(stream.source(), stream.target(), state);
+        List<String> foreign = found == null
+                ? List.of()
+                : new GroupCopy(stream.source(), stream.target(), 0).foreign(state, replacedGroups);
         if (wanted == null) {
             if (found != null) {
                 if (selection.isSourceEmpty() && !trustsSource) {
@@ -261,6 +268,7 @@ public final class Migration {
             throw new StreamException(changed(stream.source()));
         }
         stream.finish(wanted, foreign);
+        state.set(name, wanted.lastId());
         foreign.forEach(group -> keptGroups.add(Server.shown(group) + " of " + Server.shown(prefix + name)));
         new GroupCopy(stream.source(), stream.target(), wanted.added()).copy(hasNack, state);
         target.drain();

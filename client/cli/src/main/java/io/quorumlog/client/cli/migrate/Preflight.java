@@ -5,6 +5,7 @@ import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.resp.Reply;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,12 +82,15 @@ final class Preflight {
         }
     }
 
-    List<String> warnings(final boolean finishes) {
+    List<String> warnings(final boolean finishes, final Path state) {
         final List<String> lines = new ArrayList<>();
         losses.lines()
                 .forEach(loss -> lines.add((finishes ? "deleted at once: " : "--finish will delete at once: ") + loss));
         if (!lines.isEmpty()) {
-            lines.add("to keep those messages of a backup, restore it with --no-expiry, and import from that");
+            lines.add("to keep those messages of a backup, restore it again with --no-expiry, and "
+                    + (finishes
+                            ? "delete those streams on the target; then import them with --match and a new state file"
+                            : "continue from that with --trust-source --state " + state));
         }
         final long limit = target.figure("table_limit_bytes");
         if (!finishes && target.clusterId != null && limit > 0 && tableBytes > limit / 8 * 7) {

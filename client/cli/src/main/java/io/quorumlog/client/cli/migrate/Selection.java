@@ -24,7 +24,6 @@ final class Selection {
     private final Set<String> finishedEarlier = new TreeSet<>();
     private final Set<String> skipped = new TreeSet<>();
     private Set<String> onSource = Set.of();
-    private Set<String> onTarget = Set.of();
 
     Selection(
             final Server source,
@@ -41,11 +40,10 @@ final class Selection {
 
     void scan(final CopyState state) throws IOException {
         onSource = source.streams(pattern);
-        onTarget = namesOnTarget(pattern);
         names.clear();
         names.addAll(onSource);
         // The source may have deleted a stream that was copied.
-        onTarget.stream().filter(state.streams::containsKey).forEach(names::add);
+        namesOnTarget(pattern).stream().filter(state.streams::containsKey).forEach(names::add);
         names.stream().filter(state.finished::contains).forEach(finishedEarlier::add);
         names.removeAll(finishedEarlier);
         names.removeAll(skipped);
@@ -63,9 +61,10 @@ final class Selection {
 
     /** Fails unless the state file fits both sides. */
     void check(final CopyState state, final Path path) throws IOException {
-        final List<String> lost = finishedEarlier.stream()
-                .filter(name -> !onTarget.contains(name))
-                .toList();
+        final List<String> lost = new ArrayList<>();
+        for (final String name : finishedEarlier) {
+            lost.addAll(isLost(name, state) ? List.of(name) : List.of());
+        }
         if (!lost.isEmpty()) {
             throw new StreamException(path + " says that these streams are finished, but " + target.name
                     + " lacks them: " + Findings.ofNames(lost)
@@ -87,6 +86,21 @@ final class Selection {
         }
         skipped.addAll(existing);
         names.removeAll(skipped);
+        if (names.isEmpty() && !skipped.isEmpty()) {
+            throw new StreamException("nothing is left to copy, because " + target.name
+                    + " has every stream already; delete them there, or use --prefix");
+        }
+    }
+
+    /** Whether the target has lost a finished stream, although its clients may have created that again. */
+    private boolean isLost(final String name, final CopyState state) throws IOException {
+        final RemoteStream.Counters wanted = new RemoteStream(source, name).counters();
+        final RemoteStream.Counters found = new RemoteStream(target, prefix + name).counters();
+        final MessageId copied = state.streams.getOrDefault(name, MessageId.ZERO);
+        return wanted != null
+                && (found == null
+                        || copied.isAfter(found.lastId())
+                        || (wanted.lastId().equals(copied) && found.added() < wanted.added()));
     }
 
     /** The keys of the target that other clients have written. */
