@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.certificates.TestCertificates;
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.process.PrometheusServer.Sample;
 import io.quorumlog.processes.FreePorts;
 import java.io.IOException;
@@ -87,8 +88,9 @@ final class MetricsIT {
         final Path configuration = configure();
         try (PrometheusServer prometheus = PrometheusServer.start(configuration)) {
             final int leader = startAll();
-            cluster.awaitLevel(5);
+            cluster.awaitLevel(Level.NEWEST);
             leaveAMessagePending();
+            assertEquals("OK", askLeader("BACKUP", "DONE", "1"));
             try (AppendLoad load = AppendLoad.paced(cluster, 1)) {
                 load.awaitMore(1);
                 awaitSense(prometheus, 3);
