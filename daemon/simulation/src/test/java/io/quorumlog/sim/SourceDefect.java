@@ -966,7 +966,7 @@ enum SourceDefect implements KnownMistake {
     NEW_LEADER_SKIPS_BARRIER(
             "61",
             "a new leader runs requests ahead of those that it has forwarded",
-            WriterPlan.FORWARD_BLOCK + 201,
+            WriterPlan.FORWARD_BLOCK + 51,
             200,
             Set.of("Liveness", "RunsOnceInOrder"),
             "command/forward/OriginConnection.java",
@@ -1020,7 +1020,7 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_WITHOUT_PAUSE(
             "61",
             "a session continues before the origin has its direct reply",
-            WriterPlan.FORWARD_BLOCK + 13,
+            WriterPlan.FORWARD_BLOCK + 24,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1029,7 +1029,7 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_OVERTAKES(
             "61",
             "a direct reply does not wait for the logged ones before it",
-            WriterPlan.FORWARD_BLOCK + 403,
+            WriterPlan.FORWARD_BLOCK + 18,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1038,7 +1038,7 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_WITHOUT_READ_INDEX(
             "61",
             "a direct reply does not wait for a majority",
-            WriterPlan.FORWARD_BLOCK + 11,
+            WriterPlan.FORWARD_BLOCK + 17,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1047,7 +1047,7 @@ enum SourceDefect implements KnownMistake {
     LOCAL_NO_CHANGE_RUNS_AGAIN(
             "61",
             "a deposed leader repeats a request without a change, and its committed successors",
-            WriterPlan.FORWARD_BLOCK + 6,
+            WriterPlan.FORWARD_BLOCK + 18,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/PendingReplies.java",
