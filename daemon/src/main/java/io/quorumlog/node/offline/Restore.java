@@ -10,7 +10,6 @@ import io.quorumlog.backup.ScannedChain;
 import io.quorumlog.codec.peer.PeerLimits;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.format.StorageException;
@@ -32,7 +31,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -162,18 +160,13 @@ public record Restore(
                     "up to entry " + log.lastIndex() + " of " + Instant.ofEpochMilli(log.lastTimestampMs()) + ", from "
                             + chain.directory());
             line(report, "new cluster", ClusterIdentity.idText(log.clusterIdHigh(), log.clusterIdLow()));
-            log.persistHardState(log.term() + SurvivorBatch.TERM_JUMP, nodeId, true);
-            RestoredTable.adjust(log, clearsExpiry, report);
-            log.reserveBatch(SurvivorBatch.FIXED_BYTES);
-            SurvivorBatch.appendLevelAndTrim(log, 0);
-            final byte[] payload = members.encode();
-            log.appendEntry(RecordKind.MEMBERS, log.term(), 0, new UnsafeBuffer(payload), 0, payload.length);
+            restored.replay.finish(nodeId, members, clearsExpiry, report);
             restored.finish();
-            if (restored.largestPayload > PeerLimits.MAX_BATCH_BYTES) {
+            if (restored.replay.largestPayload() > PeerLimits.MAX_BATCH_BYTES) {
                 line(
                         report,
                         "beware",
-                        "the largest entry has " + restored.largestPayload
+                        "the largest entry has " + restored.replay.largestPayload()
                                 + " bytes, so keep the original max-entry-bytes");
             }
         }

@@ -28,8 +28,6 @@ final class RestoreRange {
     private long baseIndex;
     private long lastMissingClientIndex;
 
-    private RestoreRange() {}
-
     static RestoreRange of(final Chain chain) throws IOException {
         final RestoreRange range = new RestoreRange();
         try {
@@ -64,7 +62,8 @@ final class RestoreRange {
         return snapshot;
     }
 
-    private boolean visit(final Batches batch) throws IOException {
+    /** Takes the next batch of a chain, and returns whether the earliest point is still unknown. */
+    boolean visit(final Batches batch) throws IOException {
         forEach(batch, entry -> {
             if (entry.kind() == RecordKind.FILE_STATE) {
                 state.restore(snapshot(entry));
