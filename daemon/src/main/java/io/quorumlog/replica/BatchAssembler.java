@@ -22,6 +22,8 @@ final class BatchAssembler {
 
     private final NativeMemory memory;
     private final FrameReader reader;
+    private final UnsafeBuffer header = new UnsafeBuffer(new byte[AppendEntries.LENGTH]);
+    private boolean isComplete;
     private long term;
     private long prevIndex;
     private long nextIndex = NONE;
@@ -32,7 +34,7 @@ final class BatchAssembler {
         reader = new FrameReader(limits);
     }
 
-    /** Returns the message if this part completes it. It is valid until {@link #release}. */
+    /** Returns the message if this part completes it. It is valid until {@link #releaseIfComplete}. */
     @Nullable
     PeerMessage add(final BatchPart part) {
         if (part.firstIndex() == part.prevIndex() + 1) {
@@ -57,10 +59,26 @@ final class BatchAssembler {
         if (!part.endsBatch()) {
             return null;
         }
+        isComplete = true;
+        return asAppendEntries(part, whole, length);
+    }
+
+    /** A deposed leader may send nothing but parts, and learns of the later term only from Raft's refusal of this message. */
+    PeerMessage withoutEntries(final BatchPart part) {
+        return asAppendEntries(part, header, AppendEntries.LENGTH);
+    }
+
+    private PeerMessage asAppendEntries(final BatchPart part, final UnsafeBuffer whole, final int wholeLength) {
         whole.putBytes(0, part.buffer(), part.offset(), AppendEntries.LENGTH);
         whole.putByte(PeerMessage.KIND_OFFSET, MessageKind.APPEND_ENTRIES);
-        new AppendEntries().wrapForEntries(whole, 0).entryBytes(length - AppendEntries.LENGTH);
-        return reader.message(whole, 0, length);
+        new AppendEntries().wrapForEntries(whole, 0).entryBytes(wholeLength - AppendEntries.LENGTH);
+        return reader.message(whole, 0, wholeLength);
+    }
+
+    void releaseIfComplete() {
+        if (isComplete) {
+            release();
+        }
     }
 
     /** Drops a batch whose sender no longer leads. */
@@ -70,7 +88,8 @@ final class BatchAssembler {
         }
     }
 
-    void release() {
+    private void release() {
+        isComplete = false;
         nextIndex = NONE;
         memory.resizeTemporary(0);
     }

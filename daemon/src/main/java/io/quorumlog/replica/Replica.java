@@ -421,10 +421,12 @@ public final class Replica implements ReplicaPort {
         if (from == raft.leaderId() && part.term() == raft.term()) {
             entrySender.sendProgress(from, config.memberId(), raft.term());
         }
-        final PeerMessage whole = part.isEmpty() || part.term() < raft.term() ? null : assembler.add(part);
+        final PeerMessage whole = part.isEmpty()
+                ? null
+                : part.term() < raft.term() ? assembler.withoutEntries(part) : assembler.add(part);
         if (whole != null) {
             onPeerMessage(from, whole);
-            assembler.release();
+            assembler.releaseIfComplete();
         }
     }
 

@@ -152,6 +152,23 @@ class LargeTransactionTest {
     }
 
     @Test
+    void memberOfALaterTermRejoinsAlthoughItIsSentOnlyParts() {
+        final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> LARGE);
+        final Member leader = cluster.awaitAllFollow();
+        leader.ask("XADD old 1 f v");
+        cluster.awaitAllFollow();
+        final Member absent = cluster.except(leader).get(0);
+        cluster.kill(absent);
+        absent.log.persistHardState(cluster.term() + 1, absent.id, false); // It has lost an election.
+        exec(leader.client, COMMANDS);
+        absent.restart();
+        cluster.heal();
+
+        cluster.awaitAllFollow();
+        assertEquals(":5000", absent.ask("XLEN s"));
+    }
+
+    @Test
     void leaderThatDiesBetweenPartsLeavesNothing() {
         final ScriptedCluster cluster = new ScriptedCluster(3, FILE_BYTES, id -> LARGE);
         final Member old = cluster.leader(cluster.members);
