@@ -19,6 +19,7 @@ public final class CommandContext {
     private final NodeContext node;
     private final Ports ports;
     private final DiskWait diskWait;
+    private final DiskWait replyDiskWait;
     private final long connectionId;
     private final AuthState auth;
     private final ReplyOutput output;
@@ -60,6 +61,7 @@ public final class CommandContext {
             final int maxPendingReplies) {
         this.node = node;
         diskWait = new DiskWait(node.reads());
+        replyDiskWait = new DiskWait(node.reads());
         this.ports = node.ports();
         this.connectionId = connectionId;
         this.auth = auth;
@@ -134,6 +136,11 @@ public final class CommandContext {
     /** Of the current request or active command. */
     public DiskWait diskWait() {
         return diskWait;
+    }
+
+    /** Of the reply that is being written. */
+    public DiskWait replyDiskWait() {
+        return replyDiskWait;
     }
 
     public RequestState request() {

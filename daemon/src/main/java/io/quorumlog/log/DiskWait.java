@@ -58,6 +58,12 @@ public final class DiskWait {
         return nextRead < endRead || reads.isRunning(sharedRead) || reads.finished() < leastFinished;
     }
 
+    /** Whether the step waits for a read with at most this number. */
+    public boolean awaitsReadUpTo(final long read) {
+        return isWaiting()
+                && ((nextRead < endRead && nextRead <= read) || (sharedRead <= read && reads.isRunning(sharedRead)));
+    }
+
     /** Whether the last step is unfinished, and can run again now. */
     public boolean isDue() {
         return isUnfinished && !isWaiting();

@@ -381,6 +381,11 @@ public final class ClientSession {
                 && (outcome == Outcome.TAKEN || outcome == Outcome.AFTER_EARLIER_REPLIES);
     }
 
+    /** Whether its request is retried until something changes that wakes no session. */
+    boolean polls() {
+        return outcome == Outcome.POLL || hasParkedCommand();
+    }
+
     boolean hasParkedCommand() {
         return context.active() != null && context.active().isParked();
     }

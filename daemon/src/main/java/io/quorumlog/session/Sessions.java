@@ -35,6 +35,7 @@ public final class Sessions {
     private final CommandDispatcher dispatcher;
     private final TailSweep tails = new TailSweep();
 
+    private final HungReadGuard hungReads;
     private final Subscribers subscribers;
     private final RedisClientSessions libraries;
     /** In an order that does not depend on addresses in memory. */
@@ -66,6 +67,7 @@ public final class Sessions {
         this.settings = settings;
         this.node = new NodeContext(ports, settings.transferTimeoutNs(), settings.limits());
         this.dispatcher = new CommandDispatcher(node);
+        this.hungReads = new HungReadGuard(node);
         this.subscribers = new Subscribers(node);
         this.libraries = new RedisClientSessions(ports);
     }
@@ -134,6 +136,7 @@ public final class Sessions {
     public void onProgress() {
         visitWaiting();
         tails.onIteration(ports.consensus().nowNs());
+        hungReads.onIteration(open);
     }
 
     /** To be called once a turn, after the requests and before the log's new entries are sent. */
@@ -198,7 +201,7 @@ public final class Sessions {
     /** When {@link #onProgress} must be called at the latest; {@link Long#MAX_VALUE}: never. May be too early. */
     public long deadlineNs() {
         return Math.min(
-                Math.min(deadlineNs, libraries.deadlineNs()),
+                Math.min(Math.min(deadlineNs, hungReads.deadlineNs()), libraries.deadlineNs()),
                 Math.min(tails.deadlineNs(), node.blockedReaders().deadlineNs()));
     }
 

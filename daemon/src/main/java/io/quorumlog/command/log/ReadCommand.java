@@ -65,7 +65,7 @@ public final class ReadCommand implements ActiveCommand {
         this.context = context;
         consensus = context.consensus();
         log = context.log();
-        disk = new DiskWait(context.node().reads());
+        disk = context.replyDiskWait();
         this.output = context.output();
         this.replies = context.replies();
         this.reader = new EntryReader(log, output, replies, context.node().view());

@@ -39,7 +39,7 @@ public class PlannedReply implements ActiveCommand {
         this.context = context;
         consensus = context.consensus();
         log = context.log();
-        disk = new DiskWait(context.node().reads());
+        disk = context.replyDiskWait();
     }
 
     /** Takes a plan that was made from the current table, instead of any earlier one. */

@@ -39,6 +39,9 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     /** Of one session's input in a row. */
     private static final int SLICE_BYTES = 32 * 1024;
 
+    private static final String DISK_HANGS =
+            "UNCERTAIN the leader's disk has not finished a read in time: the command may or may not have taken effect";
+
     private enum State {
         IDLE,
         RUNNING,
@@ -52,8 +55,11 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
     boolean isQueued; // owned by RemoteClients
 
     private final Channel channel;
-    private final ClientSession session;
-    private final CommandContext context;
+    private final Sessions sessions;
+    private final Credentials credentials;
+    private final boolean isResp3;
+    private ClientSession session;
+    private CommandContext context;
     private final Proposer proposer;
     private State state = State.IDLE;
     private @Nullable PlanDecoder decoder;
@@ -87,12 +93,27 @@ final class RemoteSession implements RemoteClient, ReplyOutput {
         this.id = id;
         this.channel = channel;
         input = new ByteQueue(memory);
-        final boolean isResp3 = login.number() == 3;
-        session = sessions.openRemote(this, Credentials.decode(login.bytes()));
+        this.sessions = sessions;
+        isResp3 = login.number() == 3;
+        credentials = Credentials.decode(login.bytes());
+        open();
+        proposer = context.proposer();
+    }
+
+    private void open() {
+        session = sessions.openRemote(this, credentials);
         context = session.context();
         context.setRemote(this);
         context.replies().speakResp3(isResp3);
-        proposer = context.proposer();
+    }
+
+    /** The current request was ended because the disk hangs. The client is connected elsewhere, so it gets an error. */
+    @Override
+    public void disconnect() {
+        open();
+        consume(unconsumed);
+        isResumed = false;
+        context.replies().error(DISK_HANGS);
     }
 
     void receive(final Segment in) {
