@@ -57,10 +57,11 @@ final class ChangedProduct extends ClassLoader {
 
     /** Runs seeds with these classes. */
     @SuppressWarnings("unchecked") // Of its two types, one is the platform's and one is String.
-    LongFunction<String> seedRun() {
+    LongFunction<String> seedRun(final Mix mix) {
         try {
-            return (LongFunction<String>)
-                    loadClass(SeedRun.class.getName()).getConstructor().newInstance();
+            return (LongFunction<String>) loadClass(SeedRun.class.getName())
+                    .getConstructor(String.class)
+                    .newInstance(mix.toString());
         } catch (final ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

@@ -38,8 +38,7 @@ final class DefectTable {
         final Map<String, Integer> rules = new TreeMap<>();
         long caught = 0;
         long first = 0;
-        final long start = from + (WriterPlan.hasWriters(from) ? 0 : planted.seedOffset());
-        for (long seed = start; seed < start + seeds; seed++) {
+        for (long seed = from; seed < from + seeds; seed++) {
             final String rule = run.apply(seed);
             if (rule != null) {
                 rules.merge(rule, 1, Integer::sum);

@@ -5,17 +5,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The finite disks of one run. It has a random stream of its own, so a change here does not affect other seeds.
+ * The finite disks of one run.
  *
  * @param sizes in bytes, in the order of the members; empty if the disks are unlimited
  * @param compaction the mode at bootstrap
  * @param backlogPercent of the producer's messages, which stay until a command deletes them
  */
 record DiskPlan(List<Long> sizes, Compaction compaction, int backlogPercent) {
-    /** The first seed of the block with finite disks. */
-    static final long BLOCK = 6 * WriterPlan.BLOCK;
-
-    static final long SEEDS = 1_000;
+    static final DiskPlan UNLIMITED = new DiskPlan(List.of(), Compaction.OFF, 0);
 
     /** More than 1/32 of any disk, so that the product decides where a file ends. */
     static final int FILE_BYTES = 32 * 1024;
@@ -23,25 +20,12 @@ record DiskPlan(List<Long> sizes, Compaction compaction, int backlogPercent) {
     static final long MIN_DISK_BYTES = 512 * 1024;
     static final long MAX_DISK_BYTES = 768 * 1024;
 
-    static boolean includes(final long seed) {
-        return seed >= BLOCK && seed < BLOCK + SEEDS;
-    }
-
-    /** Plain entries block compaction, so only every fourth seed of the block has them during the faults. */
-    static boolean hasOnlyStreams(final long seed) {
-        return includes(seed) && seed % 4 != 1;
-    }
-
-    static DiskPlan draw(final long seed, final int members) {
-        if (!includes(seed)) {
-            return new DiskPlan(List.of(), Compaction.OFF, 0);
-        }
-        final SimRandom random = new SimRandom(~seed);
+    static DiskPlan draw(final SimRandom random, final int members) {
         return new DiskPlan(
                 Stream.generate(() -> random.between(MIN_DISK_BYTES, MAX_DISK_BYTES))
                         .limit(members)
                         .toList(),
-                List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON).get((int) (seed % 3)),
+                List.of(Compaction.OFF, Compaction.AUTO, Compaction.ON).get(random.below(3)),
                 (int) random.between(5, 100));
     }
 

@@ -37,6 +37,8 @@ enum Fault {
     HALF_OPEN,
     /** A leader is cut off or paused until there is another one, and then that one. */
     DEPOSITION,
+    /** Members are cut off for longer than any request may wait. */
+    LONG_PARTITION,
 
     // Processes and machines.
     CRASH_BETWEEN_STEPS,
@@ -68,6 +70,8 @@ enum Fault {
     // Disks.
     SLOW_FLUSH,
     FAILED_FLUSH,
+    /** No flush or read of a disk ends for longer than any request may wait. */
+    HUNG_DISK,
     /** The next file is not ready when the log wants it. */
     SLOW_FILE,
     FULL_DISK,

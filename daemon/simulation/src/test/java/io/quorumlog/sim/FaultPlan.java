@@ -13,6 +13,8 @@ final class FaultPlan {
     private static final long MILLISECOND = 1_000_000;
     private static final long SECOND = 1_000 * MILLISECOND;
     private static final int KIB = 1024;
+    /** What the clients of all workloads send, if each workload has one client. */
+    private static final int MOST_REQUESTS = 500;
 
     /** What stays broken when everything else is healed, for a while: a majority is sound all the same, and must get on. */
     enum Remainder {
@@ -132,7 +134,7 @@ final class FaultPlan {
     // Levels, and what is kept of the log.
     /** What all members speak at first. */
     final int firstLevel;
-    /** The level of members that are not upgraded: that of release 0.1 or 0.3. */
+    /** The level of members that are not upgraded: that of release 0.1, 0.3 or 0.4. */
     final int olderLevel;
     /** Members are upgraded, and go back, when they start. */
     final boolean upgrades;
@@ -161,23 +163,26 @@ final class FaultPlan {
     /** How far the members are from each other. */
     final Ways ways;
 
-    FaultPlan(final long seed, final SimRandom random) {
-        final boolean isScripted = OperatorMistakes.includes(seed);
+    FaultPlan(final Mix mix, final SimRandom random) {
+        final boolean isScripted = mix.has(Feature.OPERATOR_MISTAKES);
         membership = isScripted
                 ? OperatorMistakes.NODES
-                : MembershipPlan.hasChanges(seed)
-                        ? MembershipPlan.draw(seed)
+                : mix.has(Feature.MEMBERSHIP_CHANGES)
+                        ? MembershipPlan.draw(random)
                         : MembershipPlan.fixed(random.percent(70) ? 3 : 5);
         nodes = membership.nodes();
-        disks = DiskPlan.draw(seed, nodes);
+        disks = mix.has(Feature.FINITE_DISKS) ? DiskPlan.draw(random, nodes) : DiskPlan.UNLIMITED;
         // Finite disks take time to fill, and only the log fills them. No retention setting frees them.
         final boolean isFinite = disks.isFinite();
-        // Changes need the newest level, and the faults that are left out with them assume three or more fixed members.
+        // The faults that are left out with changes assume three or more fixed members.
         final boolean isFixed = !membership.changes();
-        durationNs = random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND + (isFinite ? 8 * SECOND : 0);
-        final boolean fast = random.percent(25);
+        final boolean hasOutages = mix.has(Feature.LONG_OUTAGES);
+        final boolean fast = random.percent(hasOutages ? 85 : 25);
         heartbeatNs = (fast ? 10 : 50) * MILLISECOND;
         electionTimeoutNs = (fast ? 60 : 300) * MILLISECOND;
+        durationNs = Math.max(
+                random.between(isFixed ? 1_000 : 3_000, 5_000) * MILLISECOND + (isFinite ? 8 * SECOND : 0),
+                hasOutages ? 3 * Outages.MAX_TIMEOUTS / 2 * electionTimeoutNs : 0);
         maxEntryBytes = !isFinite && random.percent(20) ? 100 * KIB : 2 * KIB;
         final int usualFileBytes =
                 isFinite ? DiskPlan.FILE_BYTES : 2 * maxEntryBytes + (int) random.betweenByMagnitude(8 * KIB, 64 * KIB);
@@ -185,7 +190,9 @@ final class FaultPlan {
 
         clients = (int) random.between(1, 4);
         pipeline = random.percent(50) ? (int) random.betweenByMagnitude(1, 32) : 1;
-        requestMeanNs = random.betweenByMagnitude((isFinite ? 40 : 4) * MILLISECOND, 100 * MILLISECOND);
+        // A run with many clients or a long duration costs no more than another, unless its clients are slow already.
+        final long leastMeanNs = Math.max(4 * MILLISECOND, mix.workloads() * durationNs / MOST_REQUESTS);
+        requestMeanNs = random.betweenByMagnitude(leastMeanNs, Math.max(2 * leastMeanNs, 100 * MILLISECOND));
         final int usualPayloadBytes = isScripted
                 ? maxEntryBytes
                 : (int) random.betweenByMagnitude(8, random.percent(30) ? maxEntryBytes : 200);
@@ -232,7 +239,6 @@ final class FaultPlan {
         remainder = Remainder.values()[random.below(Remainder.values().length)];
         leaderStaysBroken = random.percent(60);
 
-        // Drawn last, so that the plans of before stay what they were.
         shapes = random.percent(50);
         stallsPerMillion = random.percent(30) ? (int) random.betweenByMagnitude(100, 5_000) : 0;
         fullDiskMeanNs =
@@ -242,16 +248,17 @@ final class FaultPlan {
         flippedBitMeanNs = random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
         wipeMeanNs = random.percent(isFixed ? 30 : 50) ? random.betweenByMagnitude(200 * MILLISECOND, 3 * SECOND) : 0;
         copyMeanNs = random.percent(30) ? random.betweenByMagnitude(100 * MILLISECOND, SECOND) : 0;
-        mostTimeouts = random.percent(15) ? 6 : 1;
+        mostTimeouts = !hasOutages && random.percent(15) ? 6 : 1;
         clockLieMeanNs = isFixed && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         clockLieLengthNs = random.betweenByMagnitude(10 * MILLISECOND, 2 * SECOND);
         ways = new Ways(random, nodes, electionTimeoutNs, 2 * mostDelayNs + mostFlushNs);
-        // Streams need the newest level, which a cluster with old members often never reaches.
-        final boolean mayBeOld = isFixed && !isFinite && (!WriterPlan.hasStreams(seed) || seed % 5 == 0);
-        upgrades = mayBeOld && random.percent(30);
-        // Not drawn, so that the other seeds keep their random numbers.
-        olderLevel = WriterPlan.hasWriters(seed) && seed % 3 == 0 ? Level.STREAMS : Level.FIRST;
-        firstLevel = mayBeOld && random.percent(upgrades ? 50 : 20) ? olderLevel : Level.NEWEST;
+        final boolean mayBeOld = mix.has(Feature.UPGRADES);
+        upgrades = mayBeOld && random.percent(80);
+        // A run with streams would do little at the first level.
+        olderLevel = random.percent(mix.usesStreams() ? 20 : 65)
+                ? Level.FIRST
+                : random.percent(60) ? Level.STREAMS : Level.VERSION_0_4;
+        firstLevel = mayBeOld && (!upgrades || random.percent(60)) ? olderLevel : Level.NEWEST;
         raises = upgrades && random.percent(50);
         levelProbationNs = random.betweenByMagnitude(heartbeatNs, SECOND);
         final boolean trims = !isFinite && (upgrades || firstLevel > Level.FIRST) && random.percent(80);
@@ -260,7 +267,16 @@ final class FaultPlan {
                 : usualFileBytes;
         payloadBytes = trims ? Math.max(usualPayloadBytes, (int) random.between(100, 900)) : usualPayloadBytes;
         retainBytes = trims && !isScripted && random.percent(60) ? random.between(2, 6) * fileBytes : 0;
-        retainMs = trims && !isScripted && random.percent(20) ? random.betweenByMagnitude(50, 2_000) : 0;
+        // With a shorter time, the cleaner's copies of live messages expire before they are committed, and it never
+        // rests.
+        final long leastRetainMs = mix.usesStreams()
+                ? 20
+                        * Math.min(electionTimeoutNs, ways.longestRoundTripNs() + 2 * mostDelayNs + mostFlushNs)
+                        / MILLISECOND
+                : 0;
+        retainMs = trims && !isScripted && random.percent(20)
+                ? Math.max(leastRetainMs, random.betweenByMagnitude(50, 2_000))
+                : 0;
         trimPercent = trims && random.percent(60) ? (int) random.between(1, 4) : 0;
         shortDiskMeanNs = trims && random.percent(20) ? random.betweenByMagnitude(200 * MILLISECOND, 2 * SECOND) : 0;
         crowds = random.percent(15);

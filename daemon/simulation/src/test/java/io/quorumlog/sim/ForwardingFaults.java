@@ -27,9 +27,10 @@ final class ForwardingFaults {
         client = simulation.streamClientAt(origin);
     }
 
-    void run(final int variant) {
-        call(client, "XGROUP CREATE late g 0 MKSTREAM");
-        switch (variant % 6) {
+    void run(final SimRandom random) {
+        simulation.invariants().streams().exempt(name -> true);
+        call(client, "XGROUP CREATE late own 0 MKSTREAM");
+        switch (random.below(6)) {
             case 0 -> deliverAfter(() -> simulation.network().breakConnection(leader.id(), origin.id()));
             case 1 ->
                 deliverAfter(() -> {
@@ -48,7 +49,7 @@ final class ForwardingFaults {
 
     /** A session that has outlived its channel would take the message. */
     private void deliverAfter(final Runnable channelEnd) {
-        client.call("XREADGROUP GROUP g c BLOCK 0 STREAMS late >", reply -> {});
+        client.call("XREADGROUP GROUP own c BLOCK 0 STREAMS late >", reply -> {});
         simulation.pass(timeoutNs);
         channelEnd.run();
         simulation.pass(2 * timeoutNs);
@@ -75,7 +76,7 @@ final class ForwardingFaults {
         simulation.await("a message is not answered", writer::isAnswered);
         final SimConnection stalled = client.connection();
         stalled.stall();
-        client.call("XREADGROUP GROUP g c STREAMS late >", reply -> {});
+        client.call("XREADGROUP GROUP own c STREAMS late >", reply -> {});
         simulation.await("a reply does not start", stalled::isStalled);
         releaseFiles(origin);
         stalled.resume();

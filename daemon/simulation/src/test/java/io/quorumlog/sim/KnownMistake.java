@@ -27,16 +27,12 @@ interface KnownMistake {
 
     About about();
 
+    /** The features of the runs that must find it. */
+    Mix mix();
+
     /** The seed with which a short search begins. */
     default long firstSeed() {
         return 1;
-    }
-
-    /** What a search adds to its seeds, so that it runs those with the features that the mistake needs. */
-    default long seedOffset() {
-        return WriterPlan.hasWriters(firstSeed()) || OperatorMistakes.includes(firstSeed())
-                ? firstSeed() - firstSeed() % Simulate.SEEDS_A_DEFECT
-                : 0;
     }
 
     /** As it is named among the others. */

@@ -1,5 +1,6 @@
 package io.quorumlog.sim;
 
+import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.log.ReplicaLog;
@@ -68,7 +69,9 @@ final class MemberWatch {
 
     private void onRaise(final int level) {
         // COMPACTION writes a LEVEL entry that repeats the level.
-        if (!simulation.plan().raises && level > simulation.node(member).log().level()) {
+        if (!simulation.plan().raises
+                && level <= Level.HIGHEST_AUTOMATIC
+                && level > simulation.node(member).log().level()) {
             simulation.node(member).checkThatAllSpeak(level);
         }
         if (simulation.plan().upgrades) {

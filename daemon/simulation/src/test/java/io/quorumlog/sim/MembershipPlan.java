@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of one run, and how its members change. It has a random stream of its own, so a change here does not affect
- * the seeds with fixed members.
+ * The nodes of one run, and how its members change.
  *
  * @param nodes their IDs are 1 to this
  * @param founders in ascending order; all other nodes are spares
@@ -16,23 +15,16 @@ import java.util.stream.IntStream;
  */
 record MembershipPlan(
         int nodes, List<Integer> founders, int requestsPerTimeout, int disruptedPercent, int misaddressed) {
-    /** The first seed of the block with membership changes. */
-    static final long BLOCK = 3 * WriterPlan.BLOCK;
 
     /** Operators aim for at most this many members. Replacements and concurrent requests exceed it for a while. */
     static final int MAX_SIZE = 5;
-
-    static boolean hasChanges(final long seed) {
-        return (seed >= BLOCK && seed < BLOCK + WriterPlan.BLOCK) || (WriterPlan.hasStreams(seed) && seed % 4 == 3);
-    }
 
     static MembershipPlan fixed(final int members) {
         return new MembershipPlan(
                 members, IntStream.rangeClosed(1, members).boxed().toList(), 0, 0, 0);
     }
 
-    static MembershipPlan draw(final long seed) {
-        final SimRandom random = new SimRandom(~seed);
+    static MembershipPlan draw(final SimRandom random) {
         final int founders = random.percent(25) ? 3 : 1 + random.below(MAX_SIZE);
         final int[] ids = random.order(founders + (int) random.between(2, 4));
         return new MembershipPlan(

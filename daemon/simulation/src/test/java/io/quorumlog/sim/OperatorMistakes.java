@@ -8,10 +8,7 @@ import java.util.List;
 
 /** Scripted mistakes in a healthy cluster with two spares. The seed chooses the mistake, the timing and the sizes. */
 final class OperatorMistakes {
-    /** The first seed of the block. */
-    static final long BLOCK = WriterPlan.FAILOVER_BLOCK + WriterPlan.FAILOVER_SEEDS;
 
-    static final int SEEDS = 100;
     static final MembershipPlan NODES = new MembershipPlan(5, List.of(1, 2, 3), 1, 0, 0);
 
     private static final int SPARE = 4;
@@ -30,11 +27,7 @@ final class OperatorMistakes {
         this.operator = operator;
     }
 
-    static boolean includes(final long seed) {
-        return seed >= BLOCK && seed < BLOCK + SEEDS;
-    }
-
-    void run() {
+    void run(final SimRandom random) {
         simulation.await(
                 "the founders do not bootstrap",
                 () -> simulation.leader() != null && NODES.founders().stream().allMatch(this::votes));
@@ -44,7 +37,7 @@ final class OperatorMistakes {
             simulation.await("an append is not answered", client::isAnswered);
         }
         final SimNode follower = simulation.node(leader.id() % NODES.founders().size() + 1);
-        switch ((int) (simulation.seed() % 3)) {
+        switch (random.below(3)) {
             case 0 -> addLearnerWithSmallDisk(leader);
             case 1 -> wipeOntoSmallDisk(follower);
             default -> startSparesWithoutJoin(follower);

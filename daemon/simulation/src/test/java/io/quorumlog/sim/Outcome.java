@@ -141,6 +141,19 @@ enum Outcome {
     /** It also needed the command that its OOM error named. */
     RESUMED_AFTER_COMMAND,
 
+    BACKUP_FINISHED,
+    /** A backup added to the chain of an earlier one. */
+    BACKUP_CONTINUED,
+    /** The entries after a chain's end were deleted before the next backup. */
+    BACKUP_OVERTAKEN,
+    BACKUP_RESTORED,
+    /** The restored log lacks its first entries. */
+    RESTORED_WITH_TRIMMED_LOG,
+    /** A request was answered after at least ten election timeouts. */
+    ANSWERED_AT_DEADLINE,
+    /** A request was answered by a node whose disk hangs. */
+    ANSWERED_WITH_HUNG_DISK,
+
     LEARNER_ADDED,
     LEARNER_PROMOTED,
     MEMBER_REMOVED,

@@ -8,15 +8,17 @@ import java.util.function.LongFunction;
  * that it can be made and called in another class loader.
  */
 public final class SeedRun implements LongFunction<String> {
+    private final Mix mix;
     private final Defect defect;
     private final Omissions omissions;
 
     /** The product as it was loaded, with no mistake at its seams. */
-    public SeedRun() {
-        this(Defect.NONE, Omissions.NONE);
+    public SeedRun(final String mix) {
+        this(Mix.parse(mix), Defect.NONE, Omissions.NONE);
     }
 
-    SeedRun(final Defect defect, final Omissions omissions) {
+    SeedRun(final Mix mix, final Defect defect, final Omissions omissions) {
+        this.mix = mix;
         this.defect = defect;
         this.omissions = omissions;
     }
@@ -24,7 +26,7 @@ public final class SeedRun implements LongFunction<String> {
     @Override
     public String apply(final long seed) {
         try {
-            new Simulation(seed, defect, omissions).run();
+            new Simulation(seed, mix, defect, omissions).run();
             return null;
         } catch (final SimulationFailure failure) {
             return failure.getCause() instanceof BrokenInvariant broken ? broken.invariant() : Frames.OWN_CHECK;

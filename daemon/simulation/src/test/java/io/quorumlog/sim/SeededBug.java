@@ -463,8 +463,13 @@ enum SeededBug implements KnownMistake {
     }
 
     @Override
+    public Mix mix() {
+        return Mix.of(Feature.PLAIN_ENTRIES);
+    }
+
+    @Override
     public LongFunction<String> seedRun() {
-        return seed -> new SeedRun(defect.get(), omissions).apply(seed);
+        return seed -> new SeedRun(mix(), defect.get(), omissions).apply(seed);
     }
 
     @Override

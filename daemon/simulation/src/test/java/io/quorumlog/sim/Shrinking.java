@@ -10,6 +10,7 @@ import java.util.EnumSet;
  */
 final class Shrinking {
     private final long seed;
+    private final Mix mix;
     private final Defect defect;
     private final long mostEvents;
     private final String rule;
@@ -19,6 +20,7 @@ final class Shrinking {
     private Shrinking(final SimulationFailure failure, final Defect defect, final int mostRuns) {
         this.defect = defect;
         seed = failure.seed();
+        mix = failure.mix();
         mostEvents = failure.step();
         rule = failure.rule();
         runsLeft = mostRuns;
@@ -71,7 +73,7 @@ final class Shrinking {
             return;
         }
         try {
-            new Simulation(seed, defect, omissions).runUntilStep(mostEvents);
+            new Simulation(seed, mix, defect, omissions).runUntilStep(mostEvents);
         } catch (final SimulationFailure failure) {
             if (failure.rule().equals(rule)) {
                 smallest = failure;

@@ -26,12 +26,14 @@ final class SimCaller implements SimConnection.Client {
 
     /** Whether it has a connection. Closes one that has been silent for too long. */
     boolean checkConnection() {
+        if (connection == null) {
+            return false;
+        }
+        connection.checkDeadline();
         final long silenceNs = simulation.queue().nowNs() - lastAnswerNs;
         if (!isIdle()
                 && silenceNs
-                        > (WriterPlan.forwards(simulation.seed()) ? 3 : 1)
-                                * PATIENCE_TIMEOUTS
-                                * simulation.plan().electionTimeoutNs) {
+                        > simulation.patienceNs((simulation.has(Feature.FORWARDING) ? 3 : 1) * PATIENCE_TIMEOUTS)) {
             tryAnotherMember();
         }
         return connection != null;
@@ -76,7 +78,7 @@ final class SimCaller implements SimConnection.Client {
         simulation.trace(connection.member(), "is asked by client", id, 0, 0, what);
         lastAnswerNs = isIdle() ? simulation.queue().nowNs() : lastAnswerNs;
         handlers.add(handler);
-        connection.send(request);
+        connection.send(what, request);
     }
 
     /** Handles an error that asks for a repeat, and returns false for any other. It often stays, to see the node elected. */
@@ -85,17 +87,22 @@ final class SimCaller implements SimConnection.Client {
             case "NOTLEADER" ->
                 likelyLeader = Integer.parseInt(failure.message().split(" ")[0]);
             case "NOLEADER", "UNCERTAIN" -> likelyLeader = anyMember();
-            case "OOM" -> {
-                return simulation.mayLackSpace();
-            }
+
             default -> {
-                return false;
+                return isOutOfSpace(failure);
             }
         }
         if (simulation.isHealed() || random.percent(failure.code().equals("NOTLEADER") ? 50 : 10)) {
             hangUp();
         }
         return true;
+    }
+
+    /** Whether an error rightly says that a disk is full. */
+    boolean isOutOfSpace(final Reply.Failure failure) {
+        return (failure.code().equals("OOM")
+                        || failure.text().startsWith("EXECABORT Transaction discarded because of: OOM"))
+                && simulation.mayLackSpace();
     }
 
     void tryAnotherMember() {
@@ -126,6 +133,7 @@ final class SimCaller implements SimConnection.Client {
             lastAnswerNs = simulation.queue().nowNs();
             final Reply reply = parser.reply();
             simulation.trace(connection.member(), "answers client", id, 0, 0, reply);
+            connection.onAnswered();
             handlers.remove().accept(reply);
         }
     }

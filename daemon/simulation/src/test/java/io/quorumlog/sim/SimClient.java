@@ -175,7 +175,8 @@ final class SimClient implements SimConnection.Client {
             return;
         }
         final long silenceNs = simulation.queue().nowNs() - lastAnswerNs;
-        if (!unanswered.isEmpty() && silenceNs > PATIENCE_TIMEOUTS * plan.electionTimeoutNs) {
+        connection.checkDeadline();
+        if (!unanswered.isEmpty() && silenceNs > simulation.patienceNs(PATIENCE_TIMEOUTS)) {
             hangUp();
             return;
         }
@@ -273,7 +274,7 @@ final class SimClient implements SimConnection.Client {
         simulation.invariants().onRequest(request);
         unanswered.add(request);
         mayBeTailed = request.kind() == ClientRequest.Kind.TAIL;
-        connection.send(wording.bytes(request));
+        connection.send(request, wording.bytes(request));
     }
 
     // Replies.
@@ -309,6 +310,7 @@ final class SimClient implements SimConnection.Client {
             throw new AssertionError("client " + id + " is told what it did not ask: " + reply);
         }
         simulation.trace(connection.member(), "answers client", id, request.number(), 0, reply);
+        connection.onAnswered();
         request.seenIndex(seenIndex);
         simulation.invariants().onReply(request, reply);
         count(request, reply);

@@ -34,6 +34,7 @@ final class SimConnection implements ReplyOutput {
     private final boolean slowReader;
     private ClientSession session;
     private boolean closed;
+    private final ReplyDeadline deadline;
 
     // Towards the member.
     private long lastRequestNs;
@@ -57,6 +58,7 @@ final class SimConnection implements ReplyOutput {
         this.client = client;
         this.node = node;
         this.random = random;
+        deadline = new ReplyDeadline(simulation, node);
         slowReader = simulation.plan().slowReaders && simulation.happens(Fault.SLOW_READER);
     }
 
@@ -76,8 +78,22 @@ final class SimConnection implements ReplyOutput {
 
     // The client's side.
 
-    /** Sends bytes, in one piece or more. */
-    void send(final byte[] bytes) {
+    /** The client has parsed the whole reply to its oldest request. */
+    void onAnswered() {
+        deadline.onReply();
+    }
+
+    void checkDeadline() {
+        if (isStalled) {
+            deadline.onProgress();
+        } else if (session != null) {
+            deadline.check();
+        }
+    }
+
+    /** Sends one request, in one piece or more. */
+    void send(final Object what, final byte[] bytes) {
+        deadline.onRequest(what, bytes);
         int from = 0;
         while (from < bytes.length) {
             final int to = random.percent(70) ? bytes.length : from + 1 + random.below(bytes.length - from);
@@ -96,6 +112,7 @@ final class SimConnection implements ReplyOutput {
     void resume() {
         stallsAfterNextWrite = false;
         isStalled = false;
+        deadline.onProgress();
         drained(0);
     }
 
@@ -197,6 +214,7 @@ final class SimConnection implements ReplyOutput {
         lastReplyNs = Math.max(lastReplyNs, simulation.queue().nowNs() + delayNs() + slowNs);
         simulation.queue().at(lastReplyNs, () -> {
             drained(length);
+            deadline.onProgress();
             client.onBytes(this, bytes);
         });
     }

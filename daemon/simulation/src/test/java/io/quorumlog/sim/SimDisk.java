@@ -38,6 +38,9 @@ final class SimDisk extends ForwardingRecordStream {
     /** A flush failed. */
     private boolean pagesLost;
 
+    /** No flush or read ends before this time. */
+    private long hangsUntilNs;
+
     private long flushCovers;
     private long flushBeganNs;
     /** Begins and ends of flushes: one that another process began, or that was ended early, is not ended again. */
@@ -111,7 +114,7 @@ final class SimDisk extends ForwardingRecordStream {
             });
         }
         final int flush = ++flushes;
-        simulation.queue().after(delayNs, () -> {
+        afterIo(delayNs, () -> {
             if (flush != flushes) {
                 return;
             }
@@ -122,6 +125,36 @@ final class SimDisk extends ForwardingRecordStream {
                 return;
             }
             endFlush(covered);
+        });
+    }
+
+    void hang(final long lengthNs) {
+        simulation.trace(member, "has a disk that hangs", 0, 0, 0, null);
+        hangsUntilNs = simulation.queue().nowNs() + lengthNs;
+        room.onHang();
+        afterIo(lengthNs, () -> {
+            room.onHangEnded();
+            simulation.node(member).wake();
+        });
+    }
+
+    boolean hangs() {
+        return simulation.queue().nowNs() < hangsUntilNs;
+    }
+
+    /** The end of its last hang, which may be in the future; 0 if it has had none. */
+    long hangsUntilNs() {
+        return hangsUntilNs;
+    }
+
+    /** Ends a read or a flush after a delay, or as soon as the disk no longer hangs. */
+    void afterIo(final long delayNs, final Runnable end) {
+        simulation.queue().after(delayNs, () -> {
+            if (hangs()) {
+                afterIo(simulation.plan().heartbeatNs, end);
+            } else {
+                end.run();
+            }
         });
     }
 
@@ -145,10 +178,12 @@ final class SimDisk extends ForwardingRecordStream {
     /** The disk is as fast as it should be again. */
     void heal() {
         extraFlushNs = 0;
+        hangsUntilNs = Math.min(hangsUntilNs, simulation.queue().nowNs());
         if (flushing) {
             endFlush(flushCovers);
         }
         mend();
+        room.onHangEnded();
         room.make();
     }
 

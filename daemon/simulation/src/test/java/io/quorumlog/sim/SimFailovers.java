@@ -61,6 +61,7 @@ final class SimFailovers {
 
     private ClientRequest trim() {
         final long told = simulation.invariants().committed().greatestToldIndex();
+        simulation.diskRules().onCommand("TRIM " + (told + 1));
         return new ClientRequest(ClientRequest.Kind.TRIM, simulation.nextRequestNumber(), told + 1, null, told, 0);
     }
 

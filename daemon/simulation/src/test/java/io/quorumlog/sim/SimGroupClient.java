@@ -33,6 +33,12 @@ final class SimGroupClient {
         name = "c" + id;
         caller = new SimCaller(simulation, id, random);
         rule = simulation.invariants().groups();
+        if (simulation.has(Feature.POLICIES)) {
+            simulation
+                    .invariants()
+                    .streams()
+                    .exempt(stream -> stream.equals(STREAM) || stream.equals(DeliveryIsAtLeastOnce.DEAD_LETTERS));
+        }
     }
 
     /** Takes a step, and schedules the next one. */
@@ -63,7 +69,7 @@ final class SimGroupClient {
             call("XADD " + STREAM + " MAXLEN 16 * 16 " + name + "." + messages++, reply -> {});
         } else if (!rule.hasGroup()) {
             call("XGROUP CREATE " + STREAM + " g 0", reply -> {});
-        } else if (WriterPlan.hasPolicies(simulation.seed()) && random.percent(35)) {
+        } else if (simulation.has(Feature.POLICIES) && random.percent(35)) {
             usePolicies(since);
         } else if (rule.hasPolicy() && random.percent(25)) {
             renewOrLeave(since);
@@ -81,7 +87,7 @@ final class SimGroupClient {
     }
 
     private void usePolicies(final int since) {
-        simulation.invariants().streams().allowAnyChange();
+
         if (rule.deadLetters() > 0) {
             simulation.reached(Outcome.DEAD_LETTERED);
         }

@@ -94,7 +94,9 @@ final class SimNetwork {
         if (befalls(Fault.STALL, plan.stallsPerMillion)) {
             arrivalNs += random.between(0, MOST_STALL_TIMEOUTS * plan.electionTimeoutNs);
         }
-        if (arrivalNs < lastArrivalNs[from][to] && !overtakes()) {
+        // A batch needs its parts in order, as TCP delivers them. With shuffled parts, it would hardly ever arrive.
+        final boolean keepsOrder = frame[PeerMessage.KIND_OFFSET] == MessageKind.BATCH_PART;
+        if (arrivalNs < lastArrivalNs[from][to] && (keepsOrder || !overtakes())) {
             arrivalNs = lastArrivalNs[from][to];
         }
         lastArrivalNs[from][to] = Math.max(arrivalNs, lastArrivalNs[from][to]);

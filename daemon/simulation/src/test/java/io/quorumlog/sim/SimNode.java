@@ -55,6 +55,9 @@ final class SimNode implements ReplicaEnvironment {
     private static final long LEAST_TURN_DELAY_NS = 1_000;
     private static final long MOST_TURN_DELAY_NS = 30_000;
     private static final long LONGEST_GATHERING_NS = 1_000_000;
+    /** More than the largest load of a table takes in the smallest slices. */
+    private static final int MOST_IDLE_TURNS = 5_000;
+
     private static final int NO_CRASH = -1;
     /** As many as nobody needs to hand over. */
     private static final int TRANSFER_TIMEOUTS = 4;
@@ -108,7 +111,10 @@ final class SimNode implements ReplicaEnvironment {
     private SimClockLinks clocks;
     private int process;
     private int wipes;
+    private int idleTurns;
+    private long lastTurnNs;
     private boolean paused;
+    private long progressNs;
     private boolean stopping;
     /** Damage was met or found, and the next start is to read everything. */
     private boolean isLogToBeVerified;
@@ -203,6 +209,10 @@ final class SimNode implements ReplicaEnvironment {
         if (simulation.plan().upgrades && !simulation.isHealed() && simulation.happens(Fault.OTHER_PROGRAM)) {
             program = random.percent(40) ? simulation.plan().olderLevel : Level.NEWEST;
         }
+        clusterSetting.onStart();
+        if (program == Level.FIRST && clusterSetting.membership().isJoining()) {
+            program = Level.NEWEST; // The first release has no setting to join.
+        }
         if (program == Level.FIRST && simulation.plan().upgrades && isOldProgramRefused()) {
             return;
         }
@@ -214,7 +224,6 @@ final class SimNode implements ReplicaEnvironment {
                     plan.retainFreeBytes * Math.min(1, generosity()));
         }
 
-        clusterSetting.onStart();
         config = config(timeouts);
         identity = new NodeIdentity(id, config.membership());
         paused = false;
@@ -235,7 +244,7 @@ final class SimNode implements ReplicaEnvironment {
                 simulation.reached(Outcome.TAIL_CUT);
             }
             disk.reopen(recovered);
-            slowReads = WriterPlan.hasSlowReads(simulation.seed())
+            slowReads = simulation.has(Feature.DEFERRED_READS)
                     ? new SimReads(simulation, disk, random.split(), () -> clientInput(() -> {}))
                     : null;
             log = new ReplicaLog(slowReads == null ? disk : slowReads, recovered, identity);
@@ -577,8 +586,14 @@ final class SimNode implements ReplicaEnvironment {
             // A leader that is being removed may abort an overdue transfer and start the next one in the same turn.
             isTransferring &= !simulation.plan().membership.changes();
             paused = false;
+            progressNs = simulation.queue().nowNs();
             wake();
         }
+    }
+
+    /** When it last resumed or found a leader; the current time while it is paused. */
+    long waitsSinceNs() {
+        return paused ? simulation.queue().nowNs() : progressNs;
     }
 
     SimClock clock() {
@@ -633,6 +648,10 @@ final class SimNode implements ReplicaEnvironment {
             trace(up ? "is connected to" : "loses", other, null);
             believedConnected[other] = up;
             simulation.invariants().member(id).connected(other, up);
+            progressNs =
+                    up && other == replica.sessions().node().ports().consensus().leaderId()
+                            ? simulation.queue().nowNs()
+                            : progressNs;
             clocks.onConnection(other, up);
             replica.onPeerConnection(other, up);
         }
@@ -877,9 +896,20 @@ final class SimNode implements ReplicaEnvironment {
             crash("stopped");
             return;
         }
+        checkThatItSleeps();
         if (replica.deadlineNs() < Long.MAX_VALUE) {
             final long dueNs = clock.simulationTimeNs(replica.deadlineNs());
             turnAt(Math.max(dueNs, simulation.queue().nowNs()) + LEAST_TURN_DELAY_NS);
+        }
+    }
+
+    /** A node that only waits, for example for its disk, must not keep its event loop running. */
+    private void checkThatItSleeps() {
+        idleTurns = simulation.queue().nowNs() - lastTurnNs > MOST_TURN_DELAY_NS ? 0 : idleTurns + 1;
+        lastTurnNs = simulation.queue().nowNs();
+        if (idleTurns > MOST_IDLE_TURNS) {
+            throw new BrokenInvariant(
+                    "LoopSleeps", "member " + id + " has run " + idleTurns + " iterations in a row without an effect");
         }
     }
 
@@ -922,6 +952,7 @@ final class SimNode implements ReplicaEnvironment {
 
     /** A record or a message is about to leave the process: the place to die at, if one is chosen. */
     void onEffect() {
+        idleTurns = 0;
         if (effectsLeft == NO_CRASH) {
             return;
         }
@@ -960,12 +991,12 @@ final class SimNode implements ReplicaEnvironment {
 
     @Override
     public ForwardMode forwardMode() {
-        return WriterPlan.forwards(simulation.seed()) ? ForwardMode.ON : ForwardMode.OFF;
+        return simulation.has(Feature.FORWARDING) ? ForwardMode.ON : ForwardMode.OFF;
     }
 
     @Override
     public AccessPolicy accessPolicy() {
-        return WriterPlan.forwards(simulation.seed()) ? SimGuest.policyOf(id()) : AccessPolicy.OPEN;
+        return simulation.has(Feature.FORWARDING) ? SimGuest.policyOf(id()) : AccessPolicy.OPEN;
     }
 
     @Override
@@ -981,7 +1012,7 @@ final class SimNode implements ReplicaEnvironment {
     @Override
     public int batchPartBytes() {
         final boolean mayBeOld = simulation.plan().upgrades || simulation.plan().firstLevel < Level.VERSION_0_4;
-        return mayBeOld ? Integer.MAX_VALUE : WriterPlan.batchPartBytes(simulation.seed());
+        return mayBeOld ? Integer.MAX_VALUE : simulation.writerPlan().batchPartBytes();
     }
 
     @Override
@@ -1045,6 +1076,7 @@ final class SimNode implements ReplicaEnvironment {
     @Override
     public void onRole(final RoleKind role, final long term, final int leaderId, final String reason) {
         trace("is " + role + " in term " + term + ": " + reason, leaderId, null);
+        progressNs = leaderId != 0 ? simulation.queue().nowNs() : progressNs;
         if (lacksJoin && role != RoleKind.FOLLOWER) {
             throw new BrokenInvariant("NoSecondCluster", "the empty node " + id + " campaigns to bootstrap a cluster");
         }
@@ -1072,7 +1104,7 @@ final class SimNode implements ReplicaEnvironment {
     }
 
     private boolean hasStagedBatch() {
-        if (!isUp() || !(WriterPlan.hasTransactions(simulation.seed()) || WriterPlan.hasSequences(simulation.seed()))) {
+        if (!isUp() || !(simulation.has(Feature.TRANSACTIONS) || simulation.has(Feature.PIPELINES))) {
             return false;
         }
         try {

@@ -91,14 +91,12 @@ final class SimReads extends ForwardingRecordStream {
             final long number = reads.onStarted();
             loading.put(page, number);
             simulation.reached(Outcome.READ_DEFERRED);
-            simulation
-                    .queue()
-                    .after(random.betweenByMagnitude(10_000, simulation.isHealed() ? 100_000 : 50_000_000), () -> {
-                        loading.remove(page);
-                        cached.add(page);
-                        done.add(number);
-                        wakeUp.run();
-                    });
+            disk.afterIo(random.betweenByMagnitude(10_000, simulation.isHealed() ? 100_000 : 50_000_000), () -> {
+                loading.remove(page);
+                cached.add(page);
+                done.add(number);
+                wakeUp.run();
+            });
         }
         throw reads.pending(loading.get(page));
     }

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * that runs twice, in part or out of order shows. After a disconnect or an error, it starts again with new streams.
  */
 final class SimSequenceClient {
+    private static final String PREFIX = "own.";
     private static final int PIPELINE = 8;
     private static final int MAX_LENGTH = 6;
     /** With this many IDs between two others, XDEL needs two parts. */
@@ -59,7 +60,7 @@ final class SimSequenceClient {
         this.id = id;
         this.random = random;
         caller = new SimCaller(simulation, id, random);
-        simulation.invariants().streams().allowAnyChange();
+        simulation.invariants().streams().exempt(name -> name.startsWith(PREFIX));
     }
 
     boolean isAnswered() {
@@ -88,8 +89,9 @@ final class SimSequenceClient {
         }
         streams.forEach(stream -> abandoned.add(stream.name));
         send("DEL none " + String.join(" ", abandoned), reply -> abandoned.clear());
-        streams = List.of(new Model("a" + id + "." + generation), new Model("b" + id + "." + generation++));
-        streams.forEach(stream -> expect("XGROUP CREATE " + stream.name + " g 0 MKSTREAM", "OK"));
+        streams = List.of(
+                new Model(PREFIX + "a" + id + "." + generation), new Model(PREFIX + "b" + id + "." + generation++));
+        streams.forEach(stream -> expect("XGROUP CREATE " + stream.name + " own 0 MKSTREAM", "OK"));
     }
 
     private void sendAny(final Model stream) {
@@ -106,7 +108,7 @@ final class SimSequenceClient {
                 final String ids =
                         stream.pending.keySet().stream().map(n -> " " + n).collect(Collectors.joining());
                 expect(
-                        "XACK " + stream.name + " g " + (stream.delivered + 1) + ids,
+                        "XACK " + stream.name + " own " + (stream.delivered + 1) + ids,
                         Integer.toString(stream.pending.size()));
                 stream.pending.clear();
             }
@@ -152,27 +154,27 @@ final class SimSequenceClient {
         }
         final String names = sources.stream().map(stream -> " " + stream.name).collect(Collectors.joining());
         expect(
-                "XREADGROUP GROUP g c COUNT 2 BLOCK " + random.between(1, 20) + " STREAMS" + names
+                "XREADGROUP GROUP own c COUNT 2 BLOCK " + random.between(1, 20) + " STREAMS" + names
                         + " >".repeat(sources.size()),
                 reply.toString());
     }
 
     private void readHistory(final Model stream) {
         expect(
-                "XREADGROUP GROUP g c STREAMS " + stream.name + " 0",
+                "XREADGROUP GROUP own c STREAMS " + stream.name + " 0",
                 "[[" + stream.name + " " + stream.text(stream.pending.keySet()) + "]]");
         stream.pending.replaceAll((n, count) -> stream.messages.contains(n) ? count + 1 : count);
         final String counts = stream.pending.entrySet().stream()
                 .map(each -> "[" + each.getKey() + "-0 " + each.getValue() + "]")
                 .collect(Collectors.joining(" ", "[", "]"));
         send(
-                "XPENDING " + stream.name + " g - + 100",
+                "XPENDING " + stream.name + " own - + 100",
                 reply -> check("XPENDING", counts, reply.replaceAll(" c \\d+", "")));
     }
 
     private void watchCreationAndDeletion(final String name) {
         expect("WATCH " + name, "OK");
-        expect("XGROUP CREATE " + name + " g 0 MKSTREAM", "OK");
+        expect("XGROUP CREATE " + name + " own 0 MKSTREAM", "OK");
         expect("DEL " + name, "1");
         expect("MULTI", "OK");
         expect("EXEC", "null");
@@ -193,7 +195,9 @@ final class SimSequenceClient {
         final long term = node.isUp() ? node.term() : 0;
         caller.send(request, RequestWording.words(request.strip(), null), reply -> {
             if (reply instanceof Reply.Failure failure
-                    && (failure.code().endsWith("LEADER") || failure.code().equals("UNCERTAIN"))) {
+                    && (failure.code().endsWith("LEADER")
+                            || failure.code().equals("UNCERTAIN")
+                            || caller.isOutOfSpace(failure))) {
                 caller.hangUp();
                 return;
             }

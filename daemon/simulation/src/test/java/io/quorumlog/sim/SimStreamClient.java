@@ -108,7 +108,8 @@ final class SimStreamClient {
         } else if (choice < 96) {
             change(choice < 94 ? "PEXPIRE " + name + " " + random.between(1, 500) : "PERSIST " + name);
         } else if (choice < 100) {
-            change(choice < 99 ? "DEL " + name : "FLUSHALL");
+            // The pipelining clients know the content of their own streams.
+            change(choice < 99 || simulation.has(Feature.PIPELINES) ? "DEL " + name : "FLUSHALL");
         } else {
             final String most = Long.toString(random.between(random.percent(10) ? 0 : 8, 24));
             add(name, choice < 140 ? seen.lastId() : null, choice % 20 == 0 ? someId : most, 0);

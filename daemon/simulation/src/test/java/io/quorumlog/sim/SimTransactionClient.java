@@ -99,7 +99,7 @@ final class SimTransactionClient {
                 STREAMS.stream().map(unused -> id + "." + messages++).toList();
         rule.onSent(values);
         // Without groups, DELREF changes nothing, but it reads the index.
-        final String mode = WriterPlan.hasSlowReads(simulation.seed()) ? " DELREF" : "";
+        final String mode = simulation.has(Feature.DEFERRED_READS) ? " DELREF" : "";
         send("MULTI", reply -> {});
         for (int i = 0; i < values.size(); i++) {
             send("XADD " + STREAMS.get(i) + (i == 1 ? mode : condition) + BEFORE_VALUE + values.get(i), reply -> {});

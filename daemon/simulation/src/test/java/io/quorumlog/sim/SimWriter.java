@@ -178,7 +178,7 @@ final class SimWriter {
 
     /** Whether it stays on its connection after this refusal, and repeats nothing for a while. */
     private boolean lingers(final Reply.Failure failure) {
-        if (!plan.failovers()
+        if (!simulation.has(Feature.FAST_FAILOVERS)
                 || simulation.isHealed()
                 || !Set.of("NOTLEADER", "NOLEADER").contains(failure.code())) {
             return false;

@@ -3,8 +3,12 @@ package io.quorumlog.sim;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 final class Simulate implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final long SEEDS = WriterPlan.FAILOVER_BLOCK + WriterPlan.FAILOVER_SEEDS;
+    private static final long SEEDS = 1_000;
     /** As many as the rarest defect takes. */
     static final long SEEDS_A_DEFECT = 1_000;
 
@@ -48,11 +52,22 @@ final class Simulate implements Callable<Integer> {
     private Long only;
 
     @Option(
+            names = "--with",
+            paramLabel = "FEATURE,...",
+            description = "adds features to the mix that each seed draws: ${COMPLETION-CANDIDATES}",
+            completionCandidates = FeatureNames.class)
+    private String with = "";
+
+    @Option(
             names = "--without",
-            paramLabel = "FAULT,...",
-            description = "leaves kinds of fault out: ${COMPLETION-CANDIDATES}",
+            paramLabel = "NAME,...",
+            split = ",",
+            description = "leaves out features, or these kinds of fault: ${COMPLETION-CANDIDATES}",
             completionCandidates = FaultNames.class)
-    private String without = "";
+    private List<String> without = List.of();
+
+    @Option(names = "--mix", paramLabel = "FEATURE,...", description = "runs exactly these features in every seed")
+    private String mix = "";
 
     @Option(
             names = "--skip",
@@ -96,6 +111,17 @@ final class Simulate implements Callable<Integer> {
         }
     }
 
+    /** The values of {@code --with}. */
+    static final class FeatureNames extends ArrayList<String> {
+        private static final long serialVersionUID = 1L;
+
+        FeatureNames() {
+            for (final Feature feature : Feature.values()) {
+                add(feature.text());
+            }
+        }
+    }
+
     /** @param defect a mistake that is planted in all runs */
     Simulate(final Defect defect, final PrintStream out, final PrintStream progress, final boolean isTerminal) {
         this.defect = defect;
@@ -121,7 +147,8 @@ final class Simulate implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        refuseTogether("--defects", "--seed", "--without", "--skip", "--trace");
+        refuseTogether("--defects", "--seed", "--with", "--without", "--mix", "--skip", "--trace");
+        refuseTogether("--mix", "--with");
         refuseTogether("--seed", "--seeds", "--from");
         final Omissions omissions = omissions();
         final long seeds = seedsWanted != null ? seedsWanted : defects ? SEEDS_A_DEFECT : SEEDS;
@@ -136,7 +163,7 @@ final class Simulate implements Callable<Integer> {
         final long first = only == null ? from : only;
         final long end = only == null ? from + seeds : only + 1;
         for (long seed = first; seed < end; seed++) {
-            final Simulation simulation = new Simulation(seed, defect, omissions);
+            final Simulation simulation = new Simulation(seed, mixOf(seed), defect, omissions);
             if (trace) {
                 simulation.printTrace(out);
             }
@@ -165,11 +192,30 @@ final class Simulate implements Callable<Integer> {
         }
     }
 
-    private Omissions omissions() {
+    private Mix mixOf(final long seed) {
+        final Set<Feature> excluded = Stream.of(Feature.values())
+                .filter(feature -> without.contains(feature.text()))
+                .collect(Collectors.toSet());
+        if (!mix.isEmpty() && !excluded.isEmpty()) {
+            throw wrong("--without " + new Mix(excluded) + ": has no meaning with --mix");
+        }
         try {
-            return Omissions.parse(without, skip);
+            return mix.isEmpty()
+                    ? Mix.draw(seed, with.isEmpty() ? Set.of() : Mix.parse(with).features(), excluded)
+                    : Mix.parse(mix);
         } catch (final IllegalArgumentException e) {
-            throw wrong("--without " + without + " --skip " + skip + ": " + e.getMessage());
+            throw wrong(e.getMessage());
+        }
+    }
+
+    private Omissions omissions() {
+        final List<String> features = new FeatureNames();
+        final String faults =
+                without.stream().filter(name -> !features.contains(name)).collect(Collectors.joining(","));
+        try {
+            return Omissions.parse(faults, skip);
+        } catch (final IllegalArgumentException e) {
+            throw wrong("--without " + faults + " --skip " + skip + ": " + e.getMessage());
         }
     }
 
@@ -183,7 +229,8 @@ final class Simulate implements Callable<Integer> {
             out.println(failure.getMessage());
             return;
         }
-        out.println("seed " + failure.seed() + " breaks " + failure.rule() + " with event " + failure.step());
+        out.println("seed " + failure.seed() + " breaks " + failure.rule() + " with event " + failure.step()
+                + " in the mix " + failure.mix());
         progress.println("making it smaller ...");
         final SimulationFailure smallest = Shrinking.shrink(failure, defect, SHRINKING_RUNS);
         out.println("made smaller: " + smallest.step() + " events and these faults: "

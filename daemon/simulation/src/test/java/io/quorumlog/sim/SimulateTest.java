@@ -27,7 +27,7 @@ class SimulateTest {
 
     @Test
     void failureIsMadeSmallAndItsCommandShowsItAgain() {
-        assertEquals(1, simulate(FORGETS_VOTES, "--seeds", "100"), output());
+        assertEquals(1, simulate(FORGETS_VOTES, "--seeds", "100", "--mix", "plain-entries"), output());
 
         final Matcher first = find("seed (\\d+) breaks (\\w+) with event (\\d+)");
         final Matcher small = find("made smaller: (\\d+) events and these faults: (.*)");
@@ -35,7 +35,12 @@ class SimulateTest {
         assertTrue(Long.parseLong(small.group(1)) <= Long.parseLong(first.group(3)), output());
         final SimulationFailure whole = assertThrows(
                 SimulationFailure.class,
-                () -> new Simulation(Long.parseLong(first.group(1)), FORGETS_VOTES, Omissions.NONE).run());
+                () -> new Simulation(
+                                Long.parseLong(first.group(1)),
+                                Mix.of(Feature.PLAIN_ENTRIES),
+                                FORGETS_VOTES,
+                                Omissions.NONE)
+                        .run());
         assertTrue(faults(small.group(2)) <= faults(whole.tally().faultsText()) / 10, whole.tally() + output());
         assertTrue(command.group(1).contains("--without") && command.group(1).contains("--skip"), command.group(1));
 
@@ -63,16 +68,44 @@ class SimulateTest {
 
     @Test
     void whatIsLeftOutDoesNotHappen() {
-        assertEquals(0, simulate(Defect.NONE, "--seeds", "10"), output());
+        assertEquals(0, simulate(Defect.NONE, "--seeds", "10", "--mix", "plain-entries"), output());
         find("overtaking [1-9]");
 
         bytes.reset();
-        assertEquals(0, simulate(Defect.NONE, "--seeds", "10", "--without", "loss,overtaking", "--skip", "0-9,20"));
+        assertEquals(
+                0,
+                simulate(
+                        Defect.NONE,
+                        "--seeds",
+                        "10",
+                        "--mix",
+                        "plain-entries",
+                        "--without",
+                        "loss,overtaking",
+                        "--skip",
+                        "0-9,20"));
         assertTrue(!output().contains("overtaking") && !output().contains("loss"), output());
     }
 
     @Test
+    void featuresAreForcedAndExcluded() {
+        assertEquals(
+                0,
+                simulate(
+                        Defect.NONE, "--seeds", "4", "--with", "groups", "--without", "loss,transactions,finite-disks"),
+                output());
+
+        find("message delivered [1-9]");
+        find("transaction committed 0");
+        assertTrue(!output().contains("loss"), output());
+    }
+
+    @Test
     void wrongOptionsAreRefused() {
+        assertEquals(2, simulate(Defect.NONE, "--with", "group"));
+        assertEquals(2, simulate(Defect.NONE, "--with", "policies", "--without", "groups"));
+        assertEquals(2, simulate(Defect.NONE, "--mix", "groups", "--without", "streams"));
+        assertEquals(2, simulate(Defect.NONE, "--mix", "groups", "--with", "streams"));
         assertEquals(2, simulate(Defect.NONE, "--sedes", "10"));
         assertEquals(2, simulate(Defect.NONE, "--without", "los"));
         assertEquals(2, simulate(Defect.NONE, "--skip", "x"));

@@ -4,6 +4,7 @@ import io.quorumlog.codec.record.Level;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.replica.TraceOutput;
 import io.quorumlog.sim.invariant.BrokenInvariant;
+import io.quorumlog.sim.invariant.ClientRequest;
 import io.quorumlog.sim.invariant.Invariants;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run: a cluster, its clients and its faults, from one seed.
+ * One run: a cluster, its clients and its faults, from one seed and one {@link Mix}.
  *
  * <p>There is one queue of events, ordered by time and then by the order in which they were added, and one source of
  * chance. The <em>safety phase</em> lasts as long as the plan says; anything may happen in it, and the invariants are
@@ -48,6 +49,7 @@ final class Simulation {
     }
 
     private final long seed;
+    private final Mix mix;
     private final Defect defect;
     private final Omissions omissions;
     private final Tally tally = new Tally();
@@ -80,20 +82,21 @@ final class Simulation {
     private int occurrences;
     private long nextRequestNumber;
 
-    Simulation(final long seed) {
-        this(seed, Defect.NONE, Omissions.NONE);
+    Simulation(final long seed, final Mix mix) {
+        this(seed, mix, Defect.NONE, Omissions.NONE);
     }
 
     /**
      * @param defect a mistake that the run should find
      * @param omissions what does not happen, though the seed says so
      */
-    Simulation(final long seed, final Defect defect, final Omissions omissions) {
+    Simulation(final long seed, final Mix mix, final Defect defect, final Omissions omissions) {
         this.seed = seed;
+        this.mix = mix;
         this.defect = defect;
         this.omissions = omissions;
         final SimRandom random = new SimRandom(seed);
-        plan = new FaultPlan(seed, random.split());
+        plan = new FaultPlan(mix, random.split());
         invariants = new Invariants(plan.nodes, plan.membership.founders());
         network = new SimNetwork(this, random.split());
         faults = new Faults(this, random.split());
@@ -105,7 +108,7 @@ final class Simulation {
         for (int i = 0; i < clients.length; i++) {
             clients[i] = new SimClient(this, i + 1, random.split());
         }
-        writerPlan = WriterPlan.hasWriters(seed) ? WriterPlan.draw(seed, random.split()) : WriterPlan.NONE;
+        writerPlan = WriterPlan.draw(mix, random.split());
         int id = clients.length;
         while (writers.size() < writerPlan.writers()) {
             writers.add(new SimWriter(this, ++id, random.split()));
@@ -113,31 +116,35 @@ final class Simulation {
         while (freshReaders.size() < writerPlan.freshReaders()) {
             freshReaders.add(new SimFreshReader(this, ++id, random.split()));
         }
-        if (writerPlan.failovers()) {
+        if (has(Feature.FAST_FAILOVERS)) {
             queue.at(0, new SimFailovers(this, ++id, random.split())::step);
         }
         while (plan.membership.changes() && operators.size() < OPERATORS) {
             operators.add(new SimOperator(this, ++id, random.split()));
         }
-        while ((WriterPlan.hasStreams(seed) || plan.disks.isFinite())
-                && !WriterPlan.hasSequences(seed)
-                && streamClients.size() < STREAM_CLIENTS) {
+        while (has(Feature.STREAMS) && streamClients.size() < STREAM_CLIENTS) {
             streamClients.add(new SimStreamClient(this, ++id, streamClients.size() % 2 == 1, random.split()));
         }
-        while (WriterPlan.hasGroups(seed) && groupClients.size() < STREAM_CLIENTS) {
+        while (has(Feature.GROUPS) && groupClients.size() < STREAM_CLIENTS) {
             groupClients.add(new SimGroupClient(this, ++id, random.split()));
         }
-        while (WriterPlan.hasTransactions(seed) && transactionClients.size() < STREAM_CLIENTS) {
+        while (has(Feature.TRANSACTIONS) && transactionClients.size() < STREAM_CLIENTS) {
             transactionClients.add(new SimTransactionClient(this, ++id, transactionClients.isEmpty(), random.split()));
         }
-        while (WriterPlan.hasSequences(seed) && sequenceClients.size() < STREAM_CLIENTS) {
+        while (has(Feature.PIPELINES) && sequenceClients.size() < STREAM_CLIENTS) {
             sequenceClients.add(new SimSequenceClient(this, ++id, random.split()));
         }
-        if (WriterPlan.hasSequences(seed)) {
+        if (has(Feature.FORWARDING) && mix.usesStreams()) {
             queue.at(0, new SimGuest(this, ++id, random.split())::step);
         }
         if (plan.disks.isFinite()) {
             producers.add(new SimProducer(this, ++id, random.split()));
+        }
+        if (has(Feature.BACKUPS)) {
+            queue.at(0, new SimBackup(this, ++id, random.split())::step);
+        }
+        if (has(Feature.LONG_OUTAGES)) {
+            new Outages(this, random.split()).start();
         }
         diskRules = new DiskRules(this);
         lastClientId = id;
@@ -155,13 +162,14 @@ final class Simulation {
             for (final SimNode node : nodes) {
                 queue.at(0, node::start);
             }
-            if (OperatorMistakes.includes(seed)) {
+            if (has(Feature.OPERATOR_MISTAKES)) {
                 healed = true;
                 plan.ways.shorten(BLANK_SHARE);
-                new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split())).run();
+                new OperatorMistakes(this, clients[0], new SimCaller(this, ++lastClientId, laterClients.split()))
+                        .run(laterClients);
                 return;
             }
-            if (!DiskPlan.hasOnlyStreams(seed)) {
+            if (has(Feature.PLAIN_ENTRIES)) {
                 Arrays.stream(clients).forEach(SimClient::start);
             }
             producers.forEach(producer -> queue.at(0, producer::step));
@@ -178,12 +186,18 @@ final class Simulation {
             for (final SimClient client : clients) {
                 client.stop();
             }
+            if (!has(Feature.PLAIN_ENTRIES)) {
+                clients[0].start(); // It only connects now, for the appends that show liveness.
+            }
             faults.keepRemovedMembersAway();
             heal();
             plan.ways.shorten(BLANK_SHARE);
             if (plan.membership.changes() && !finishChanges()) {
                 reached(Outcome.MAJORITY_LOST_IN_A_CHANGE);
                 return;
+            }
+            if (has(Feature.UPGRADES) && (plan.disks.isFinite() || laterClients.percent(30))) {
+                finishUpgrade();
             }
             producers.forEach(SimProducer::checkThatWritesResume);
             comeToBeWhole();
@@ -200,13 +214,16 @@ final class Simulation {
                 throw new BrokenInvariant(
                         "Liveness", "member " + leader.id() + " of term " + term + " was deposed by who came back");
             }
-            if (WriterPlan.hasStreams(seed) && leader().log().level() >= Level.STREAMS) {
+            // These scripts write more than a finite disk holds.
+            if (has(Feature.STREAMS) && !plan.disks.isFinite() && leader().log().level() >= Level.STREAMS) {
                 checkStreams();
             }
-            if (WriterPlan.hasSequences(seed)
+            if (has(Feature.FORWARDING)
+                    && mix.usesStreams()
+                    && !plan.disks.isFinite()
                     && members().size() > 2
                     && leader().log().level() >= Level.VERSION_0_4) {
-                new ForwardingFaults(this).run((int) (seed % 1000));
+                new ForwardingFaults(this).run(laterClients);
             }
             if (members().size() > 2) {
                 comeToBeSucceeded();
@@ -260,6 +277,30 @@ final class Simulation {
                 node.heal();
             }
         }
+    }
+
+    /** The operator upgrades the remaining members, and raises the level. */
+    private void finishUpgrade() {
+        comeToBeWhole();
+        for (final SimNode node : nodes) {
+            if (node.isUp() && node.settings().speaks() < Level.NEWEST) {
+                node.upgrade();
+            }
+        }
+        final SimCaller operator = new SimCaller(this, ++lastClientId, laterClients.split());
+        final ClientRequest request =
+                new ClientRequest(ClientRequest.Kind.LEVEL, nextRequestNumber(), Level.NEWEST, null, 0, 0);
+        invariants.onRequest(request);
+        await("the level does not rise", () -> {
+            final SimNode leader = leader();
+            if (leader != null && operator.isIdle()) {
+                operator.hangUp();
+                operator.connectTo(leader.id());
+                operator.send(request, RequestWording.words("LEVEL " + Level.NEWEST, null), reply -> {});
+            }
+            return leader != null && leader.log().level() == Level.NEWEST;
+        });
+        operator.hangUp();
     }
 
     /** Every step of a change takes bounded time. Returns false if the cluster cannot be expected to continue. */
@@ -339,20 +380,21 @@ final class Simulation {
         }
     }
 
-    /** With fixed members, either a deposed leader returns, or a member loses its disk and loads a trimmed log. */
+    /** With three or more members, a deposed leader may return, and a member may lose its disk and load a trimmed log. */
     private void checkStreams() {
         if (invariants.streams().expired() > 0) {
             reached(Outcome.STREAM_EXPIRED);
         }
         CleanerLiveness.check(this);
         // With forwarding, the deposed leader would repeat its requests.
-        if (seed % 2 == 0 && !WriterPlan.forwards(seed)) {
+        if (members().size() > 2 && !has(Feature.FORWARDING) && laterClients.percent(50)) {
             new StreamComeback(this).run();
         }
-        final boolean wipes = seed % 4 == 1;
+        final boolean wipes = members().size() > 2 && laterClients.percent(25);
         new StreamLiveness(this).check(wipes);
         if (wipes) {
-            final SimNode follower = node(leader().id() % plan.nodes + 1);
+            final SimNode follower = node(members()
+                    .get((members().indexOf(leader().id()) + 1) % members().size()));
             follower.wipe();
             follower.start();
             comeToBeWhole();
@@ -527,6 +569,19 @@ final class Simulation {
 
     long seed() {
         return seed;
+    }
+
+    Mix mix() {
+        return mix;
+    }
+
+    boolean has(final Feature feature) {
+        return mix.has(feature);
+    }
+
+    /** How long a client waits for a reply that usually waits for so many election timeouts. */
+    long patienceNs(final int timeouts) {
+        return has(Feature.LONG_OUTAGES) && !healed ? Long.MAX_VALUE : timeouts * plan.electionTimeoutNs;
     }
 
     Omissions omissions() {

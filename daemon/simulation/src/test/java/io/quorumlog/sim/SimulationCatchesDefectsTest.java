@@ -33,7 +33,7 @@ class SimulationCatchesDefectsTest {
             final String rule = run.apply(seed);
             if (rule != null) {
                 System.out.println(planted + ": found by " + rule + " in seed " + seed);
-                assertTrue(seed - planted.seedOffset() <= Simulate.SEEDS_A_DEFECT, "the command would not find it");
+                assertTrue(seed <= Simulate.SEEDS_A_DEFECT, "the command would not find it");
                 return;
             }
         }
@@ -43,8 +43,8 @@ class SimulationCatchesDefectsTest {
     /** Otherwise whatever comes of the other class loader would be taken for what comes of the mistake. */
     @Test
     void productThatIsCompiledAnewUnchangedBreaksNothing() {
-        final LongFunction<String> seedRun =
-                new ChangedProduct(LEADER, "final class Leader ", "final class Leader ").seedRun();
+        final LongFunction<String> seedRun = new ChangedProduct(LEADER, "final class Leader ", "final class Leader ")
+                .seedRun(Mix.of(Feature.PLAIN_ENTRIES));
 
         for (long seed = 1; seed <= 5; seed++) {
             assertNull(seedRun.apply(seed), "seed " + seed);

@@ -14,9 +14,10 @@ final class SimulationFailure extends AssertionError {
     }
 
     private static String text(final Simulation simulation, final Trace trace, final Throwable cause) {
-        final String run = "scripts/simulate --seed " + simulation.seed() + simulation.omissions();
+        final String run =
+                "scripts/simulate --seed " + simulation.seed() + " --mix " + simulation.mix() + simulation.omissions();
         return "seed " + simulation.seed() + " step " + simulation.steps() + ": " + cause + "\n"
-                + simulation.plan() + "\n"
+                + "mix: " + simulation.mix() + "\n" + simulation.plan() + "\n"
                 + "to see it again: " + run + "\n"
                 + "and all of its trace: " + run + " --trace\n"
                 + String.join("\n", trace.lastLines());
@@ -24,6 +25,10 @@ final class SimulationFailure extends AssertionError {
 
     long seed() {
         return simulation.seed();
+    }
+
+    Mix mix() {
+        return simulation.mix();
     }
 
     /** How many events it took. */

@@ -7,7 +7,6 @@ import io.quorumlog.spec.Specification;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class SimulationObeysSpecificationTest {
-    private static final long DEFAULT_SEEDS = 50;
+    private static final long DEFAULT_SEEDS = 40;
     private static final long WRITER_SEEDS = 2;
     private static final long MEMBERSHIP_SEEDS = 6;
     private static final long MIN_ACTIONS_PER_SEED = 100;
@@ -31,26 +30,27 @@ class SimulationObeysSpecificationTest {
         final long from = Long.getLong("sim.from", 1);
         final long count = Long.getLong("spec.seeds", DEFAULT_SEEDS);
 
-        check(from, count);
+        check(from, count, Mix.of(Feature.PLAIN_ENTRIES));
+        check(from, count / 4, Mix.of(Feature.PLAIN_ENTRIES, Feature.UPGRADES));
     }
 
     @Test
     void runsWithWritersAreAllowed() {
-        check(WriterPlan.BLOCK, WRITER_SEEDS);
-        check(WriterPlan.FAILOVER_BLOCK, WRITER_SEEDS);
+        check(1, WRITER_SEEDS, Mix.of(Feature.WRITERS));
+        check(1, WRITER_SEEDS, Mix.of(Feature.WRITERS, Feature.FAST_FAILOVERS));
     }
 
     @Test
     void runsWithMembershipChangesAreAllowed() {
-        check(MembershipPlan.BLOCK, MEMBERSHIP_SEEDS);
+        check(1, MEMBERSHIP_SEEDS, Mix.of(Feature.WRITERS, Feature.MEMBERSHIP_CHANGES));
     }
 
-    private void check(final long from, final long count) {
+    private void check(final long from, final long count, final Mix mix) {
         long lines = 0;
         for (long seed = from; seed < from + count; seed++) {
             final Specification specification = new Specification(ALL, Specification.World.SIMULATED);
             final String place = "seed " + seed;
-            TracedRun.run(seed, line -> {
+            TracedRun.run(seed, mix, line -> {
                 specification.accept(line, place);
                 membershipLines += isAboutChanges(line) ? 1 : 0;
             });
@@ -60,7 +60,7 @@ class SimulationObeysSpecificationTest {
         System.out.println("specification: " + count + " seeds from " + from + ", " + lines + " actions");
         assertTrue(lines >= MIN_ACTIONS_PER_SEED * count, "only " + lines + " actions were checked");
         assertEquals(
-                LongStream.range(from, from + count).anyMatch(MembershipPlan::hasChanges),
+                mix.has(Feature.MEMBERSHIP_CHANGES),
                 membershipLines > 0,
                 "whether the traces mention membership changes");
     }

@@ -1,5 +1,20 @@
 package io.quorumlog.sim;
 
+import static io.quorumlog.sim.Feature.DEFERRED_READS;
+import static io.quorumlog.sim.Feature.FAST_FAILOVERS;
+import static io.quorumlog.sim.Feature.FINITE_DISKS;
+import static io.quorumlog.sim.Feature.FORWARDING;
+import static io.quorumlog.sim.Feature.GROUPS;
+import static io.quorumlog.sim.Feature.MEMBERSHIP_CHANGES;
+import static io.quorumlog.sim.Feature.OPERATOR_MISTAKES;
+import static io.quorumlog.sim.Feature.PIPELINES;
+import static io.quorumlog.sim.Feature.PLAIN_ENTRIES;
+import static io.quorumlog.sim.Feature.POLICIES;
+import static io.quorumlog.sim.Feature.STREAMS;
+import static io.quorumlog.sim.Feature.TRANSACTIONS;
+import static io.quorumlog.sim.Feature.UPGRADES;
+import static io.quorumlog.sim.Feature.WRITERS;
+
 import java.util.Set;
 import java.util.function.LongFunction;
 
@@ -12,6 +27,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_COUNTS_ITS_OWN_UNFLUSHED_ENTRIES(
             "2",
             "a leader counts itself for entries that are not on its disk",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety"),
@@ -21,6 +37,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_COMMITS_AN_EARLIER_TERM_BY_COUNTING(
             "4",
             "a leader commits an entry of an earlier term because a majority holds it",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety", Frames.OWN_CHECK),
@@ -30,7 +47,8 @@ enum SourceDefect implements KnownMistake {
     FOLLOWER_THAT_COMMITS_UNVERIFIED_ENTRIES(
             "8",
             "a follower commits up to its own last entry, where its leader has committed as many",
-            110,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("CommitNeedsMajority", "LeaderCompleteness", "StateMachineSafety", Frames.OWN_CHECK),
             "raft/Follower.java",
@@ -39,6 +57,7 @@ enum SourceDefect implements KnownMistake {
     VOTE_THAT_OUTLIVES_ITS_TERM(
             "10",
             "who has voted once votes for nobody else in a later term",
+            Mix.of(PLAIN_ENTRIES),
             1,
             10,
             Set.of("Liveness"),
@@ -48,6 +67,7 @@ enum SourceDefect implements KnownMistake {
     VOTE_THAT_IS_FORGOTTEN_WITHIN_ITS_TERM(
             "10",
             "who leaves office forgets, in the same term, whom it had voted for",
+            Mix.of(PLAIN_ENTRIES),
             1,
             200,
             Set.of("ElectionSafety", "LeaderCompleteness", "MonotoneState", Frames.OWN_CHECK),
@@ -57,6 +77,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_STAYS_WITHOUT_A_MAJORITY(
             "12, 13",
             "a leader that hears no majority goes on, and keeps those that hear it from electing another",
+            Mix.of(PLAIN_ENTRIES),
             1,
             100,
             Set.of("Liveness"),
@@ -66,7 +87,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_READS_WITHOUT_CONFIRMATION(
             "14",
             "a leader answers reads by believing that it leads",
-            436,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("LastIsLinearizable", "ToldTruth"),
             "raft/ProgressTracker.java",
@@ -75,7 +97,8 @@ enum SourceDefect implements KnownMistake {
     COPY_THAT_A_MAJORITY_ELECTS(
             "30",
             "a member whose disk was replaced by an older copy leads with the votes of a majority",
-            242,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("LeaderCompleteness", "CommitNeedsMajority", "ElectionSafety", Frames.OWN_CHECK),
             "raft/BlankState.java",
@@ -84,7 +107,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_AT_REST_THAT_GOES_BY_ITS_OWN_TIMEOUT(
             "37",
             "a leader at rest sends as few heartbeats as its own election timeout bears, and one with a shorter one campaigns",
-            645,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("Liveness", "Succession"),
             "raft/MemberTimeouts.java",
@@ -93,7 +117,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_READS_BEFORE_IT_COMMITS(
             "15",
             "a new leader answers reads before it knows what is committed",
-            89,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("LastIsLinearizable", "ToldTruth", "ReadsSeeWhatWasTold"),
             "raft/Leader.java",
@@ -102,7 +127,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_HANDS_OVER_FOR_EVER(
             "33",
             "a leader whose successor does not take over never gives up",
-            118,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("TransfersEnd"),
             "raft/Leader.java",
@@ -111,7 +137,8 @@ enum SourceDefect implements KnownMistake {
     MEMBER_THAT_WAITS_FOR_ANY_CANDIDATE(
             "35",
             "any vote request starts the election timer anew, and one who can't win keeps the others from it",
-            12,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("Liveness"),
             "raft/Raft.java",
@@ -121,7 +148,8 @@ enum SourceDefect implements KnownMistake {
     WAITS_THAT_FORGET_THE_WAY(
             "38",
             "members that are far apart wait for each other no longer than those that stand side by side",
-            60,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("Succession", "Liveness"),
             "raft/ElectionTimer.java",
@@ -130,6 +158,7 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_APPENDS_NOTHING_OF_ITS_OWN(
             "36",
             "a new leader appends nothing, and what was there before it is not committed",
+            Mix.of(PLAIN_ENTRIES),
             1,
             50,
             Set.of("Liveness"),
@@ -139,7 +168,8 @@ enum SourceDefect implements KnownMistake {
     RECORD_OF_A_NEW_VERSION_AT_AN_OLD_LEVEL(
             "39",
             "a member that runs the old program is sent an entry that only newer ones know",
-            40,
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            1,
             100,
             Set.of("OldMembersAreSpared"),
             "replica/ReplicaEffects.java",
@@ -148,7 +178,8 @@ enum SourceDefect implements KnownMistake {
     LEVEL_THAT_RISES_WHILE_A_MEMBER_IS_AWAY(
             "39",
             "the level rises when all connected members speak it, and one that is away comes back with the old program",
-            30,
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            1,
             100,
             Set.of("OldMembersAreSpared"),
             "replica/Levels.java",
@@ -157,6 +188,7 @@ enum SourceDefect implements KnownMistake {
     LEVEL_THAT_RISES_WITHOUT_ITS_COMMAND(
             "39",
             "an existing cluster reaches level 6 automatically, and applications that read its files stop",
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
             1,
             100,
             Set.of("LevelNeedsCommand"),
@@ -166,6 +198,7 @@ enum SourceDefect implements KnownMistake {
     LEVEL_THAT_COUNTS_BEFORE_IT_IS_COMMITTED(
             "40",
             "a new level is in force as soon as its entry is appended",
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
             1,
             20,
             Set.of("LevelIsAgreed"),
@@ -175,7 +208,8 @@ enum SourceDefect implements KnownMistake {
     LEVEL_THAT_OUTLIVES_ITS_ENTRY(
             "40",
             "a new level comes into force though its entry was superseded",
-            350,
+            Mix.of(PLAIN_ENTRIES, UPGRADES),
+            1,
             100,
             Set.of("LevelIsAgreed"),
             "state/StateMachine.java",
@@ -184,7 +218,8 @@ enum SourceDefect implements KnownMistake {
     TRIM_THAT_COUNTS_BEFORE_IT_IS_COMMITTED(
             "40",
             "entries are refused as soon as the entry that trims them is appended",
-            10,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             50,
             Set.of("TrimIsAgreed", "ReadsAreStable"),
             "log/ReplicaLog.java",
@@ -193,7 +228,8 @@ enum SourceDefect implements KnownMistake {
     START_THAT_FORGETS_THE_TERM_BEFORE(
             "41",
             "a log that begins late does not know the term of the entry before its first one",
-            35,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("LogMatching", "Liveness", Frames.OWN_CHECK),
             "log/LogState.java",
@@ -202,6 +238,7 @@ enum SourceDefect implements KnownMistake {
     STATE_OF_THE_COMMIT_INDEX_INSTEAD_OF_THE_BOUNDARY(
             "41",
             "a file says of the log before it what was known when the record was written",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("BeginIsWhole", Frames.OWN_CHECK),
@@ -211,7 +248,8 @@ enum SourceDefect implements KnownMistake {
     FILE_DELETED_BEFORE_THE_NEXT_HAS_ITS_STATE(
             "42",
             "trimmed files are deleted before the next one says on the disk what was before it",
-            582,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             300,
             Set.of("FlushedIsKept", "MonotoneState", Frames.OWN_CHECK),
             "log/ReplicaLog.java",
@@ -220,7 +258,8 @@ enum SourceDefect implements KnownMistake {
     RECOVERY_THAT_TAKES_ANY_GAP_FOR_A_TRIM(
             "42",
             "a start takes files that are missing for trimmed ones",
-            45,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("FlushedIsKept", "DamageIsNamed"),
             "log/recovery/Recovery.java",
@@ -229,7 +268,8 @@ enum SourceDefect implements KnownMistake {
     FOLLOWER_THAT_ACKNOWLEDGES_A_BEGIN_AT_ONCE(
             "43",
             "a follower acknowledges the entry behind which its log has begun anew before that is on its disk",
-            36,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("PromisesAreDurable"),
             "raft/WriteTracker.java",
@@ -238,7 +278,8 @@ enum SourceDefect implements KnownMistake {
     START_OVER_A_LOG_THAT_HAS_MORE(
             "43",
             "a late or repeated message lets a log begin anew that has all of that and more",
-            235,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             300,
             Set.of("StateMachineSafety", "PromisesAreDurable", Frames.OWN_CHECK),
             "raft/Follower.java",
@@ -247,7 +288,8 @@ enum SourceDefect implements KnownMistake {
     LATE_MESSAGE_THAT_IS_REFUSED_BELOW_THE_BASE(
             "43",
             "a follower refuses entries from before its log's begin, which it had",
-            580,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             600,
             Set.of("Liveness", Frames.OWN_CHECK),
             "raft/Follower.java",
@@ -256,7 +298,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_IGNORES_OTHER_MEMBERS(
             "",
             "a leader trims by its own retention settings alone",
-            125,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/Retention.java",
@@ -265,7 +308,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_FORGETS_SETTINGS_AT_A_RESTART(
             "",
             "after a restart, a member assumes that the others have its own settings",
-            550,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/PeerSettings.java",
@@ -274,7 +318,8 @@ enum SourceDefect implements KnownMistake {
     RETENTION_THAT_SKIPS_UNKNOWN_MEMBERS(
             "",
             "a leader trims although it has never learned the settings of a member",
-            162,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/Retention.java",
@@ -283,7 +328,8 @@ enum SourceDefect implements KnownMistake {
     FREE_BYTES_WITHOUT_CONSENT(
             "",
             "retain-free-bytes deletes entries although a member has it off",
-            152,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/ReplicaConfig.java",
@@ -292,7 +338,8 @@ enum SourceDefect implements KnownMistake {
     TRIM_FOR_A_LEARNER(
             "",
             "a learner that is low on disk space makes the leader trim",
-            OperatorMistakes.BLOCK + 1,
+            Mix.of(OPERATOR_MISTAKES),
+            1,
             30,
             Set.of("OnlyVotersCauseTrims"),
             "replica/DiskPressure.java",
@@ -301,7 +348,8 @@ enum SourceDefect implements KnownMistake {
     TRIM_FOR_A_BLANK_MEMBER(
             "",
             "a blank member that is low on disk space makes the leader trim",
-            OperatorMistakes.BLOCK + 1,
+            Mix.of(OPERATOR_MISTAKES),
+            1,
             30,
             Set.of("OnlyVotersCauseTrims"),
             "replica/DiskPressure.java",
@@ -310,7 +358,8 @@ enum SourceDefect implements KnownMistake {
     BOOTSTRAP_DESPITE_A_CLUSTER(
             "",
             "empty nodes bootstrap although a listed member has reported a cluster",
-            OperatorMistakes.BLOCK + 1,
+            Mix.of(OPERATOR_MISTAKES),
+            1,
             30,
             Set.of("NoSecondCluster"),
             "raft/BlankState.java",
@@ -319,7 +368,8 @@ enum SourceDefect implements KnownMistake {
     BOOTSTRAP_WITHOUT_AN_ANSWER(
             "",
             "empty nodes bootstrap although a reachable member has not answered yet",
-            OperatorMistakes.BLOCK + 1,
+            Mix.of(OPERATOR_MISTAKES),
+            1,
             30,
             Set.of("NoSecondCluster"),
             "raft/BlankState.java",
@@ -328,7 +378,8 @@ enum SourceDefect implements KnownMistake {
     EXPIRY_OF_A_WHOLE_FILE(
             "",
             "entries that have not expired are trimmed with the older ones in their file",
-            21,
+            Mix.of(PLAIN_ENTRIES),
+            1,
             100,
             Set.of("RetentionNeedsConsent"),
             "replica/Expiry.java",
@@ -337,6 +388,7 @@ enum SourceDefect implements KnownMistake {
     GATHERING_THAT_EACH_TURN_PROLONGS(
             "",
             "a leader counts the time for which it holds entries back from the last turn, not from the first entry",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("GatheringEnds"),
@@ -346,6 +398,7 @@ enum SourceDefect implements KnownMistake {
     GATHERING_WITHOUT_A_TIMER(
             "",
             "entries that a leader holds back wait for whatever wakes it next",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("GatheringEnds"),
@@ -355,6 +408,7 @@ enum SourceDefect implements KnownMistake {
     READER_THAT_GOES_ON_TO_A_SUPERSEDED_ENTRY(
             "",
             "who reads one entry after another takes the next record of the right index, whatever its term",
+            Mix.of(PLAIN_ENTRIES),
             1,
             20,
             Set.of("ReadsAreStable", "CommitNeedsMajority", "StateMachineSafety", "LogMatching", Frames.OWN_CHECK),
@@ -364,7 +418,8 @@ enum SourceDefect implements KnownMistake {
     RESTART_WITH_AN_EMPTY_TABLE(
             "44",
             "a member starts with an empty table instead of loading it",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/ReplicatedTable.java",
@@ -373,7 +428,8 @@ enum SourceDefect implements KnownMistake {
     FOLLOWER_THAT_KEEPS_NO_TABLE(
             "44",
             "a follower does not apply table entries, and leads with what it had",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/ReplicatedTable.java",
@@ -382,7 +438,8 @@ enum SourceDefect implements KnownMistake {
     TABLE_THAT_OUTLIVES_A_SUPERSEDED_ENTRY(
             "44",
             "the table keeps the changes of an entry that was replaced",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/ReplicatedTable.java",
@@ -391,7 +448,8 @@ enum SourceDefect implements KnownMistake {
     CHECKPOINT_THAT_SKIPS_A_ROW(
             "45",
             "a checkpoint leaves out the row after each slice",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/Checkpointer.java",
@@ -400,7 +458,8 @@ enum SourceDefect implements KnownMistake {
     TRIM_THAT_DELETES_THE_CHECKPOINT(
             "45",
             "trimmed files are deleted although the last checkpoint starts in them",
-            WriterPlan.FAILOVER_BLOCK + 16,
+            Mix.of(WRITERS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("CheckpointIsKept"),
             "log/LogState.java",
@@ -410,7 +469,8 @@ enum SourceDefect implements KnownMistake {
             "46",
             "SKIPPED, EXPIRED and other replies from the table are sent before the entries that they rest "
                     + "on are committed",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("ToldTruth", "OnceIsOnce"),
             "command/reply/ReplyStage.java",
@@ -419,7 +479,8 @@ enum SourceDefect implements KnownMistake {
     OUTCOME_THAT_GIVES_UP_NOTHING(
             "46",
             "OUTCOME answers 0, but the number can still be appended",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("ToldTruth"),
             "writer/Writers.java",
@@ -428,7 +489,8 @@ enum SourceDefect implements KnownMistake {
     REPEAT_THAT_IS_ANSWERED_BEFORE_IT_IS_COMMITTED(
             "46",
             "a repeat gets the index of a first attempt that is not committed",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("ToldTruth"),
             "command/PendingReplies.java",
@@ -437,7 +499,8 @@ enum SourceDefect implements KnownMistake {
     FORGOTTEN_WRITER_THAT_IS_ACCEPTED(
             "47",
             "the append of an unknown writer is stored like a plain one",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("OnceIsOnce", "ToldTruth"),
             "command/writer/AppendOnceCommands.java",
@@ -448,7 +511,8 @@ enum SourceDefect implements KnownMistake {
     REPLACED_WRITER_THAT_IS_ACCEPTED(
             "47",
             "a writer whose name was taken over can still append",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("OnceIsOnce", "ToldTruth", "WriterKeepsOrder"),
             "writer/Writers.java",
@@ -457,7 +521,8 @@ enum SourceDefect implements KnownMistake {
     BURST_THAT_CONTINUES_AFTER_A_REFUSAL(
             "48",
             "a member refuses a number, is elected, and accepts the next one from the same connection",
-            WriterPlan.FAILOVER_BLOCK + 1,
+            Mix.of(WRITERS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("WriterKeepsOrder"),
             "command/writer/WriterChecks.java",
@@ -466,7 +531,8 @@ enum SourceDefect implements KnownMistake {
     FRAME_THAT_SPLITS_A_BATCH(
             "49",
             "a frame ends at a size limit, also within a batch; the limit is lowered so that runs reach " + "it",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("BatchIsWhole", Frames.OWN_CHECK),
             "log/LogReader.java",
@@ -475,7 +541,8 @@ enum SourceDefect implements KnownMistake {
     RECOVERY_THAT_KEEPS_HALF_A_BATCH(
             "49",
             "recovery keeps the first entries of a batch whose end was lost",
-            WriterPlan.BLOCK + 1,
+            Mix.of(WRITERS),
+            1,
             100,
             Set.of("BatchIsWhole"),
             "log/recovery/Recovery.java",
@@ -484,7 +551,8 @@ enum SourceDefect implements KnownMistake {
     FRESH_READ_THAT_DOES_NOT_WAIT_FOR_THE_COMMIT(
             "50",
             "a member serves a fresh read before it has reached the leader's commit index",
-            WriterPlan.BLOCK + 1,
+            Mix.of(PLAIN_ENTRIES, WRITERS),
+            1,
             100,
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "replica/FreshReads.java",
@@ -493,7 +561,8 @@ enum SourceDefect implements KnownMistake {
     FRESH_READ_THAT_IS_NOT_CONFIRMED(
             "50",
             "a leader gives its commit index to a fresh read before a majority has confirmed that it leads",
-            WriterPlan.FAILOVER_BLOCK + 1,
+            Mix.of(WRITERS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "replica/FreshReads.java",
@@ -502,7 +571,8 @@ enum SourceDefect implements KnownMistake {
     CHANGE_BEFORE_AN_ENTRY_OF_THE_TERM_IS_COMMITTED(
             "31",
             "a new leader changes the members before it has committed an entry of its term",
-            MembershipPlan.BLOCK + 24,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             300,
             Set.of("OneChangeAtATime"),
             "raft/MembershipRules.java",
@@ -511,7 +581,8 @@ enum SourceDefect implements KnownMistake {
     TWO_CHANGES_AT_ONCE(
             "31",
             "a leader changes the members while the previous change is uncommitted",
-            MembershipPlan.BLOCK + 1,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("OneChangeAtATime"),
             "raft/MembershipRules.java",
@@ -520,7 +591,8 @@ enum SourceDefect implements KnownMistake {
     LEARNER_THAT_COUNTS(
             "31",
             "a learner's acknowledgement counts as a voter's",
-            MembershipPlan.BLOCK + 7,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("CommitNeedsMajority"),
             "raft/ProgressTracker.java",
@@ -530,7 +602,8 @@ enum SourceDefect implements KnownMistake {
     CONFIGURATION_THAT_OUTLIVES_ITS_ENTRY(
             "31",
             "a membership still applies after its entry was superseded",
-            MembershipPlan.BLOCK + 15,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("MembershipFollowsLog"),
             "state/MembershipState.java",
@@ -539,7 +612,8 @@ enum SourceDefect implements KnownMistake {
     REPLACEMENT_IN_ONE_STEP(
             "31",
             "the entry that promotes a learner also removes the voter that it replaces",
-            MembershipPlan.BLOCK + 5,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("OneChangeAtATime"),
             "raft/Raft.java",
@@ -550,7 +624,8 @@ enum SourceDefect implements KnownMistake {
     BLANKNESS_THAT_ENDS_DURING_A_CHANGE(
             "31",
             "a leader readmits a blank member while a change is uncommitted",
-            MembershipPlan.BLOCK + 9,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             300,
             Set.of("BlankMembersAndChanges"),
             "raft/BlankFollowers.java",
@@ -559,7 +634,8 @@ enum SourceDefect implements KnownMistake {
     CHANGE_WHILE_A_VOTER_IS_BLANK(
             "31",
             "a leader changes the voters although it knows that one of them is blank",
-            MembershipPlan.BLOCK + 41,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("BlankMembersAndChanges"),
             "raft/MembershipRules.java",
@@ -568,7 +644,8 @@ enum SourceDefect implements KnownMistake {
     BLANK_VOTER_AFTER_A_CHANGE(
             "31",
             "a blank member takes part in elections after members have changed",
-            MembershipPlan.BLOCK + 13,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("BlankMembersAndChanges"),
             "raft/BlankState.java",
@@ -577,7 +654,8 @@ enum SourceDefect implements KnownMistake {
     REMOVED_MEMBER_THAT_IS_LISTENED_TO(
             "32",
             "a removed member is neither disconnected nor told",
-            MembershipPlan.BLOCK + 1,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("MembershipFollowsLog", "Liveness"),
             "membership/PeerDirectory.java",
@@ -586,7 +664,8 @@ enum SourceDefect implements KnownMistake {
     LEARNER_THAT_CAMPAIGNS(
             "32",
             "a learner starts elections",
-            MembershipPlan.BLOCK + 6,
+            Mix.of(PLAIN_ENTRIES, MEMBERSHIP_CHANGES),
+            1,
             100,
             Set.of("ElectionSafety"),
             "raft/Raft.java",
@@ -595,7 +674,8 @@ enum SourceDefect implements KnownMistake {
     FILE_THAT_IS_DELETED_WITH_A_LIVE_MESSAGE(
             "52",
             "a checkpoint releases the files of live messages",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("MessagesAreKept"),
             "table/Checkpointer.java",
@@ -604,7 +684,8 @@ enum SourceDefect implements KnownMistake {
     STREAM_READ_THAT_IS_NOT_FRESH(
             "51",
             "a member answers a stream read from its own log, however stale",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/Admission.java",
@@ -613,7 +694,8 @@ enum SourceDefect implements KnownMistake {
     STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES(
             "51",
             "a stream read does not wait for the commit of the state that it shows",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/reply/FreshReply.java",
@@ -622,7 +704,8 @@ enum SourceDefect implements KnownMistake {
     DELIVERY_THAT_IS_ANSWERED_AT_ONCE(
             "59",
             "a consumer gets messages before their delivery is committed",
-            WriterPlan.GROUP_BLOCK + 1,
+            Mix.of(GROUPS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
             "command/reply/ReplyStage.java",
@@ -631,7 +714,8 @@ enum SourceDefect implements KnownMistake {
     REPEATED_XACK_THAT_IS_ANSWERED_AT_ONCE(
             "59",
             "an XACK that finds nothing pending does not wait for the commit of the earlier one",
-            WriterPlan.GROUP_BLOCK + 1,
+            Mix.of(GROUPS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
             "command/RequestState.java",
@@ -640,7 +724,8 @@ enum SourceDefect implements KnownMistake {
     DELIVERY_THAT_IS_NOT_PENDING(
             "59",
             "only the first message of a delivery becomes pending",
-            WriterPlan.GROUP_BLOCK + 1,
+            Mix.of(GROUPS),
+            1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/group/GroupWriter.java",
@@ -649,7 +734,8 @@ enum SourceDefect implements KnownMistake {
     TRANSACTION_IN_SEVERAL_BATCHES(
             "57",
             "each message of a transaction is a batch of its own",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("TransactionsAreAtomic", "StreamsAreLinearizable"),
             "table/StagedBatch.java",
@@ -658,7 +744,8 @@ enum SourceDefect implements KnownMistake {
     TRANSACTION_WHOSE_ROWS_ARRIVE_APART(
             "57",
             "the rows of a transaction are in several entries, so a follower serves a part of it",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("TransactionsAreAtomic", "StreamsAreLinearizable"),
             "table/StagedBatch.java",
@@ -669,7 +756,8 @@ enum SourceDefect implements KnownMistake {
     IFLAST_THAT_IS_CHECKED_WITHIN_A_TRANSACTION(
             "57",
             "IFLAST is checked when its command runs, after the earlier ones of the transaction",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("TransactionsAreAtomic"),
             "command/transaction/TransactionRun.java",
@@ -678,7 +766,8 @@ enum SourceDefect implements KnownMistake {
     TRANSACTION_THAT_IS_ANSWERED_AT_ONCE(
             "57",
             "EXEC is answered before its batch is committed",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("StreamsAreLinearizable"),
             "command/transaction/TransactionReply.java",
@@ -687,7 +776,8 @@ enum SourceDefect implements KnownMistake {
     BATCH_THAT_LACKS_A_PART(
             "49",
             "a follower joins the parts of a batch although one is missing or repeated",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of(Frames.OWN_CHECK),
             "replica/BatchAssembler.java",
@@ -696,7 +786,8 @@ enum SourceDefect implements KnownMistake {
     READ_THAT_SEES_A_STAGED_TRANSACTION(
             "57",
             "other clients read the table while a transaction is staged",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("TransactionsAreAtomic", "StreamsAreLinearizable", Frames.OWN_CHECK),
             "stream/Streams.java",
@@ -705,7 +796,8 @@ enum SourceDefect implements KnownMistake {
     STAGED_ROWS_THAT_ARE_RESTORED_TOO_LATE(
             "57",
             "a deposed leader applies its successor's entries before it undoes a staged transaction",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/Proposer.java",
@@ -714,7 +806,8 @@ enum SourceDefect implements KnownMistake {
     STAGED_ROWS_THAT_ARE_NEVER_RESTORED(
             "57",
             "a discarded transaction leaves its rows in the table",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("TableIsReplay"),
             "table/StagedBatch.java",
@@ -723,7 +816,8 @@ enum SourceDefect implements KnownMistake {
     FRESH_READ_THAT_IS_SHARED_WITH_A_LATER_REQUEST(
             "50",
             "a request uses a fresh read that was requested before it arrived",
-            WriterPlan.BLOCK + 1,
+            Mix.of(PLAIN_ENTRIES, WRITERS),
+            1,
             100,
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
             "command/RequestState.java",
@@ -732,7 +826,8 @@ enum SourceDefect implements KnownMistake {
     WATCH_THAT_MISSES_A_MESSAGE(
             "58",
             "a message that replaces the oldest one fails no WATCH",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("StreamsAreLinearizable"),
             "stream/Watches.java",
@@ -741,7 +836,8 @@ enum SourceDefect implements KnownMistake {
     DUPLICATE_THAT_IS_ANSWERED_AT_ONCE(
             "58",
             "a repeated idempotent ID is answered before the first message is committed",
-            WriterPlan.TRANSACTION_BLOCK + 1,
+            Mix.of(TRANSACTIONS),
+            1,
             100,
             Set.of("TransactionsAreAtomic"),
             "command/stream/AddCommand.java",
@@ -750,7 +846,8 @@ enum SourceDefect implements KnownMistake {
     CONFLICT_THAT_IS_TOLD_AT_ONCE(
             "51",
             "IFLAST fails on a state that is neither committed nor confirmed",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/stream/AddCommand.java",
@@ -759,7 +856,8 @@ enum SourceDefect implements KnownMistake {
     SEARCH_THAT_ENTERS_A_TRIMMED_NODE(
             "52",
             "a search enters a node whose messages are all trimmed",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "stream/index/StreamTree.java",
@@ -768,7 +866,8 @@ enum SourceDefect implements KnownMistake {
     FILE_THAT_IS_DELETED_UNDER_A_REPLY(
             "52",
             "a reply that has started does not hold its files",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("Liveness"),
             "command/reply/PlannedReply.java",
@@ -777,7 +876,8 @@ enum SourceDefect implements KnownMistake {
     TABLE_THAT_IS_READY_WITHOUT_ITS_MESSAGES(
             "52",
             "a member serves a checkpoint that names messages from before its log",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("MessagesAreKept"),
             "table/ReplicatedTable.java",
@@ -786,7 +886,8 @@ enum SourceDefect implements KnownMistake {
     BOUND_FROM_AN_EARLIER_TERM(
             "53",
             "a leader releases files because of deletions that were replaced",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("MessagesAreKept"),
             "stream/cleaner/StreamSweeper.java",
@@ -795,7 +896,8 @@ enum SourceDefect implements KnownMistake {
     NODE_CACHE_THAT_IGNORES_THE_TERM(
             "53",
             "a cached index node outlives its entry",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "stream/index/NodeCache.java",
@@ -804,7 +906,8 @@ enum SourceDefect implements KnownMistake {
     READER_THAT_IS_NEVER_WOKEN(
             "54",
             "a blocked XREAD does not notice a new message",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("Liveness"),
             "stream/Streams.java",
@@ -813,7 +916,8 @@ enum SourceDefect implements KnownMistake {
     BOUND_THAT_IS_NEVER_PUBLISHED(
             "54",
             "the files of deleted messages wait for the next trim",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("Liveness"),
             "table/Checkpointer.java",
@@ -822,7 +926,8 @@ enum SourceDefect implements KnownMistake {
     STREAM_THAT_EXPIRES_EARLY(
             "55",
             "a stream with an expiry time is deleted at once",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable"),
             "stream/Streams.java",
@@ -831,7 +936,8 @@ enum SourceDefect implements KnownMistake {
     BOUND_FROM_THE_FIRST_MESSAGE(
             "56",
             "the first message of a stream is taken for its oldest",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("MessagesAreKept"),
             "stream/cleaner/StreamSweeper.java",
@@ -840,7 +946,8 @@ enum SourceDefect implements KnownMistake {
     SEARCH_THAT_SKIPS_A_PARTLY_TRIMMED_NODE(
             "56",
             "the search for the oldest message ignores a partly trimmed node",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("MessagesAreKept", Frames.OWN_CHECK),
             "stream/index/OldestMessage.java",
@@ -849,7 +956,8 @@ enum SourceDefect implements KnownMistake {
     MOVE_THAT_FORGETS_THE_OTHER_MESSAGES(
             "56",
             "a rewritten node counts as new, although it still has old messages",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
@@ -858,7 +966,8 @@ enum SourceDefect implements KnownMistake {
     DELETION_THAT_FORGETS_THE_OLDEST_MESSAGE(
             "56",
             "XDEL takes the first message under a node for the oldest",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("PointersResolve"),
             "stream/index/StreamIndex.java",
@@ -867,7 +976,8 @@ enum SourceDefect implements KnownMistake {
     MOVE_THAT_DOES_NOT_STORE_ITS_PATH(
             "56",
             "a move does not store the level that points to its nodes",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("StreamsAreLinearizable"),
             "stream/cleaner/MessageMover.java",
@@ -876,7 +986,8 @@ enum SourceDefect implements KnownMistake {
     MOVE_THAT_ENTERS_A_TRIMMED_NODE(
             "56",
             "a move ignores the trimmed part of a node",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of(Frames.OWN_CHECK),
             "stream/cleaner/MessageMover.java",
@@ -885,7 +996,8 @@ enum SourceDefect implements KnownMistake {
     MOVE_BEYOND_THE_TRIM_POINT(
             "56",
             "a move copies messages whose files are not trimmed",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
@@ -894,7 +1006,8 @@ enum SourceDefect implements KnownMistake {
     CLEANER_THAT_NEVER_MOVES(
             "56",
             "the cleaner passes every stream without a move",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("Liveness"),
             "stream/cleaner/Cleaner.java",
@@ -903,7 +1016,8 @@ enum SourceDefect implements KnownMistake {
     ALL_THAT_SHOWS_COPIES(
             "56",
             "ALL returns a moved message again",
-            WriterPlan.STREAM_BLOCK + 1,
+            Mix.of(STREAMS, FAST_FAILOVERS),
+            1,
             100,
             Set.of("AllIsInLogOrder"),
             "log/LogReader.java",
@@ -912,7 +1026,8 @@ enum SourceDefect implements KnownMistake {
     COMPACTION_THAT_TRIMS_PLAIN_ENTRIES(
             "60",
             "compaction does not stop at the first plain entry",
-            DiskPlan.BLOCK + 1,
+            Mix.of(PLAIN_ENTRIES, FINITE_DISKS),
+            1,
             30,
             Set.of("PlainEntriesAreKept"),
             "replica/CleaningPolicy.java",
@@ -921,7 +1036,8 @@ enum SourceDefect implements KnownMistake {
     COMPACTION_THAT_IGNORES_OFF(
             "60",
             "a low disk starts compaction although it is off",
-            DiskPlan.BLOCK + 1,
+            Mix.of(FINITE_DISKS),
+            1,
             30,
             Set.of("OffTrimsNothing"),
             "replica/CleaningPolicy.java",
@@ -930,7 +1046,8 @@ enum SourceDefect implements KnownMistake {
     COMPACTION_THAT_NEVER_STARTS(
             "60",
             "a low disk does not start automatic compaction",
-            DiskPlan.BLOCK + 1,
+            Mix.of(FINITE_DISKS),
+            1,
             30,
             Set.of("WritesResume"),
             "replica/CleaningPolicy.java",
@@ -939,7 +1056,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_THAT_IGNORES_OTHER_DISKS(
             "60",
             "a leader accepts writes as long as its own disk has space",
-            DiskPlan.BLOCK + 1,
+            Mix.of(FINITE_DISKS),
+            1,
             30,
             Set.of("MajorityHasSpace"),
             "replica/MemberCapacity.java",
@@ -948,7 +1066,8 @@ enum SourceDefect implements KnownMistake {
     REPLY_READ_BEFORE_COMMIT(
             "61",
             "an origin reads replies and barriers that are not committed",
-            WriterPlan.FORWARD_BLOCK + 4,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/forward/Forwarder.java",
@@ -957,7 +1076,8 @@ enum SourceDefect implements KnownMistake {
     RESEND_BEFORE_BARRIER(
             "61",
             "an origin forgets what it has sent when the channel ends",
-            WriterPlan.FORWARD_BLOCK,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/forward/Forwarder.java",
@@ -966,7 +1086,8 @@ enum SourceDefect implements KnownMistake {
     NEW_LEADER_SKIPS_BARRIER(
             "61",
             "a new leader runs requests ahead of those that it has forwarded",
-            WriterPlan.FORWARD_BLOCK + 51,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("Liveness", "RunsOnceInOrder"),
             "command/forward/OriginConnection.java",
@@ -975,7 +1096,8 @@ enum SourceDefect implements KnownMistake {
     RESEND_AFTER_SNAPSHOT(
             "61",
             "requests are sent again although a snapshot has skipped their replies",
-            WriterPlan.FORWARD_BLOCK + 3,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/forward/Forwarder.java",
@@ -984,7 +1106,8 @@ enum SourceDefect implements KnownMistake {
     REPLY_OUTSIDE_ITS_BATCH(
             "61",
             "the reply to a change is sent like one without a change",
-            WriterPlan.FORWARD_BLOCK,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -993,7 +1116,8 @@ enum SourceDefect implements KnownMistake {
     OPEN_KEEPS_OLD_SESSIONS(
             "61",
             "the sessions of a replaced channel keep running",
-            WriterPlan.FORWARD_BLOCK,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("Liveness"),
             "session/remote/RemoteClients.java",
@@ -1002,7 +1126,8 @@ enum SourceDefect implements KnownMistake {
     PARTS_START_AGAIN(
             "61",
             "a request starts again after its committed parts",
-            WriterPlan.FORWARD_BLOCK,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1011,7 +1136,8 @@ enum SourceDefect implements KnownMistake {
     REPLACED_PARTS_COUNT(
             "61",
             "a request continues after parts that were replaced",
-            WriterPlan.FORWARD_BLOCK + 16,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/forward/PartHistory.java",
@@ -1020,7 +1146,8 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_WITHOUT_PAUSE(
             "61",
             "a session continues before the origin has its direct reply",
-            WriterPlan.FORWARD_BLOCK + 24,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1029,7 +1156,8 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_OVERTAKES(
             "61",
             "a direct reply does not wait for the logged ones before it",
-            WriterPlan.FORWARD_BLOCK + 18,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1038,7 +1166,8 @@ enum SourceDefect implements KnownMistake {
     DIRECT_REPLY_WITHOUT_READ_INDEX(
             "61",
             "a direct reply does not wait for a majority",
-            WriterPlan.FORWARD_BLOCK + 17,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/RemoteSession.java",
@@ -1047,7 +1176,8 @@ enum SourceDefect implements KnownMistake {
     LOCAL_NO_CHANGE_RUNS_AGAIN(
             "61",
             "a deposed leader repeats a request without a change, and its committed successors",
-            WriterPlan.FORWARD_BLOCK + 18,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/PendingReplies.java",
@@ -1056,7 +1186,8 @@ enum SourceDefect implements KnownMistake {
     CHANNEL_SURVIVES_LOST_FRAME(
             "61",
             "a leader accepts requests after a lost frame",
-            WriterPlan.FORWARD_BLOCK + 67,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "session/remote/Channel.java",
@@ -1065,7 +1196,8 @@ enum SourceDefect implements KnownMistake {
     NOLEADER_AFTER_SENDING(
             "61",
             "a request that was sent is told that it did not run",
-            WriterPlan.FORWARD_BLOCK + 2,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "command/forward/OriginConnection.java",
@@ -1074,7 +1206,8 @@ enum SourceDefect implements KnownMistake {
     WATCH_MISSES_DELETION(
             "61",
             "a leader ignores the marks that the origin of a watch has not seen",
-            WriterPlan.FORWARD_BLOCK,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
             "stream/Watches.java",
@@ -1083,7 +1216,8 @@ enum SourceDefect implements KnownMistake {
     CHANNEL_ID_REUSED(
             "61",
             "every channel of a member has the same ID",
-            WriterPlan.FORWARD_BLOCK + 25,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("Liveness"),
             "command/forward/Forwarder.java",
@@ -1092,7 +1226,8 @@ enum SourceDefect implements KnownMistake {
     LEADER_TRUSTS_THE_ORIGIN(
             "61",
             "a leader does not check the role of a forwarded user",
-            WriterPlan.FORWARD_BLOCK + 1,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of("LeaderAuthorizes"),
             "session/CommandDispatcher.java",
@@ -1101,7 +1236,8 @@ enum SourceDefect implements KnownMistake {
     FILE_DELETED_UNDER_A_PLAN(
             "61",
             "an origin does not keep the files that the leader's plan needs",
-            WriterPlan.FORWARD_BLOCK + 16,
+            Mix.of(PIPELINES, FORWARDING),
+            1,
             200,
             Set.of(Frames.OWN_CHECK),
             "command/ReplyPlan.java",
@@ -1110,7 +1246,8 @@ enum SourceDefect implements KnownMistake {
     DEAD_LETTER_IN_TWO_BATCHES(
             "63",
             "a dead letter is added in one batch, and acknowledged in the next",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/DeadLetter.java",
@@ -1119,7 +1256,8 @@ enum SourceDefect implements KnownMistake {
     DEAD_LETTER_THAT_IS_ONLY_ACKNOWLEDGED(
             "63",
             "a message is acknowledged without its dead letter",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/DeadLetter.java",
@@ -1128,7 +1266,8 @@ enum SourceDefect implements KnownMistake {
     DEAD_LETTER_ONE_DELIVERY_EARLY(
             "63",
             "a message does not get its last delivery",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/group/Policy.java",
@@ -1137,7 +1276,8 @@ enum SourceDefect implements KnownMistake {
     REDELIVERY_THAT_IS_NOT_PENDING(
             "63",
             "a redelivered message leaves the pending list",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/Redelivery.java",
@@ -1146,7 +1286,8 @@ enum SourceDefect implements KnownMistake {
     LEAVING_CONSUMER_THAT_DROPS_MESSAGES(
             "63",
             "a deleted consumer takes its messages along under REDELIVER",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/group/GroupWriter.java",
@@ -1155,7 +1296,8 @@ enum SourceDefect implements KnownMistake {
     RENEWAL_THAT_COUNTS(
             "63",
             "the owner's claim counts as a delivery",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/Claim.java",
@@ -1164,7 +1306,8 @@ enum SourceDefect implements KnownMistake {
     CLAIM_BEYOND_THE_LIMIT(
             "63",
             "a claim delivers a message more often than MAXDELIVER allows",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/Claim.java",
@@ -1173,7 +1316,8 @@ enum SourceDefect implements KnownMistake {
     REMOVAL_WITHOUT_A_TRACE(
             "63",
             "a trimmed pending message is dropped uncounted",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "stream/group/GroupWriter.java",
@@ -1182,7 +1326,8 @@ enum SourceDefect implements KnownMistake {
     MAXAGE_THAT_TRIMS_EARLY(
             "63",
             "an age limit deletes messages at half their age",
-            WriterPlan.GROUP_BLOCK + WriterPlan.POLICIES,
+            Mix.of(POLICIES),
+            1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
             "replica/Expiry.java",
@@ -1191,7 +1336,8 @@ enum SourceDefect implements KnownMistake {
     CATCH_UP_THAT_WAITS_FOR_THE_DISK(
             "62",
             "a leader reads old entries for a follower on the event loop",
-            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            Mix.of(STREAMS, FAST_FAILOVERS, DEFERRED_READS),
+            1,
             30,
             Set.of("LoopNeverWaits"),
             "replica/EntrySender.java",
@@ -1200,7 +1346,8 @@ enum SourceDefect implements KnownMistake {
     REPLY_THAT_SKIPS_A_DEFERRED_MESSAGE(
             "62",
             "a reply moves on before a message is read",
-            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            Mix.of(STREAMS, FAST_FAILOVERS, DEFERRED_READS),
+            1,
             30,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
             "command/reply/MessageRange.java",
@@ -1209,7 +1356,8 @@ enum SourceDefect implements KnownMistake {
     TRANSACTION_THAT_WAITS_FOR_THE_DISK(
             "62",
             "a transaction holds the table during a disk read",
-            WriterPlan.TRANSACTION_BLOCK + WriterPlan.SLOW_READS,
+            Mix.of(TRANSACTIONS, DEFERRED_READS),
+            1,
             30,
             Set.of("OnlyReadersWait"),
             "command/transaction/TransactionRun.java",
@@ -1218,7 +1366,8 @@ enum SourceDefect implements KnownMistake {
     DRY_RUN_THAT_IS_APPENDED(
             "62",
             "a transaction is appended without the command that needed the disk",
-            WriterPlan.TRANSACTION_BLOCK + WriterPlan.SLOW_READS,
+            Mix.of(TRANSACTIONS, DEFERRED_READS),
+            1,
             30,
             Set.of("TransactionsAreAtomic"),
             "command/transaction/TransactionRun.java",
@@ -1228,7 +1377,8 @@ enum SourceDefect implements KnownMistake {
     MOVE_THAT_SKIPS_A_DEFERRED_MESSAGE(
             "62",
             "the cleaner takes a subtree as moved when it needs the disk",
-            WriterPlan.STREAM_BLOCK + WriterPlan.SLOW_READS,
+            Mix.of(STREAMS, FAST_FAILOVERS, DEFERRED_READS),
+            1,
             30,
             Set.of("PointersResolve"),
             "stream/cleaner/MessageMover.java",
@@ -1238,6 +1388,7 @@ enum SourceDefect implements KnownMistake {
     private static final String PACKAGE = "io/quorumlog/";
 
     private final About about;
+    private final Mix mix;
     private final long firstSeed;
     private final String source;
     private final String text;
@@ -1254,6 +1405,7 @@ enum SourceDefect implements KnownMistake {
     SourceDefect(
             final String rows,
             final String mistake,
+            final Mix mix,
             final long firstSeed,
             final int seeds,
             final Set<String> rules,
@@ -1261,6 +1413,7 @@ enum SourceDefect implements KnownMistake {
             final String text,
             final String replacement) {
         about = new About(rows, mistake, seeds, rules);
+        this.mix = mix;
         this.firstSeed = firstSeed;
         this.source = source;
         this.text = text;
@@ -1273,13 +1426,18 @@ enum SourceDefect implements KnownMistake {
     }
 
     @Override
+    public Mix mix() {
+        return mix;
+    }
+
+    @Override
     public long firstSeed() {
         return firstSeed;
     }
 
     @Override
     public LongFunction<String> seedRun() {
-        return new ChangedProduct(PACKAGE + source, text, replacement).seedRun();
+        return new ChangedProduct(PACKAGE + source, text, replacement).seedRun(mix);
     }
 
     /** @throws IllegalStateException unless the source holds the text exactly once */

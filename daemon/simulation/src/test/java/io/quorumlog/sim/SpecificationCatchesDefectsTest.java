@@ -237,7 +237,7 @@ class SpecificationCatchesDefectsTest {
     private static List<String> trace(final long seed) {
         return TRACES.computeIfAbsent(seed, any -> {
             final List<String> lines = new ArrayList<>();
-            TracedRun.run(seed, lines::add);
+            TracedRun.run(seed, Mix.of(Feature.PLAIN_ENTRIES), lines::add);
             return List.copyOf(lines.subList(0, Math.min(lines.size(), LINES_A_SEED)));
         });
     }

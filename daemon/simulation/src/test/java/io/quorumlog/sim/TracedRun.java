@@ -8,8 +8,8 @@ final class TracedRun {
     private TracedRun() {}
 
     /** @param lines takes the lines of all members' traces */
-    static void run(final long seed, final Consumer<String> lines) {
-        new Simulation(seed)
+    static void run(final long seed, final Mix mix, final Consumer<String> lines) {
+        new Simulation(seed, mix)
                 .actionsTo((bytes, length) -> new String(bytes, 0, length, StandardCharsets.US_ASCII)
                         .lines()
                         .forEach(lines))

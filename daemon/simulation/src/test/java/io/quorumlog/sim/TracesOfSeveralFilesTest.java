@@ -47,7 +47,7 @@ class TracesOfSeveralFilesTest {
     private static List<String> soundRun() {
         for (long seed = 1; ; seed++) {
             final List<String> run = new ArrayList<>();
-            TracedRun.run(seed, run::add);
+            TracedRun.run(seed, Mix.of(Feature.PLAIN_ENTRIES), run::add);
             final Specification specification = new Specification(Set.of(1, 2, 3, 4, 5), SOUND);
             try {
                 run.forEach(line -> specification.accept(line, "the run"));

@@ -39,6 +39,7 @@ public final class Invariants {
     private final MessagesAreKept messages = new MessagesAreKept(committed, streams);
     private final PointersResolve pointers = new PointersResolve(committed, tables, streams);
     private final AllIsInLogOrder globalOrder = new AllIsInLogOrder(committed);
+    private final BackupsRestore backups = new BackupsRestore(committed, tables);
     private final ObservedMember[] members;
     private final Memberships memberships;
     private final ElectionSafety elections;
@@ -108,6 +109,10 @@ public final class Invariants {
 
     public AllIsInLogOrder globalOrder() {
         return globalOrder;
+    }
+
+    public BackupsRestore backups() {
+        return backups;
     }
 
     public Memberships memberships() {

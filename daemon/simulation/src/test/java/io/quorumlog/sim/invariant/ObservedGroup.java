@@ -5,13 +5,14 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The simulation's one consumer group as the committed log describes it, decoded without the product's classes.
+ * The consumer group {@code g} as the committed log describes it, decoded without the product's classes.
  *
  * @param number 0 if there is no group
  * @param pending the consumer of each pending message, by the message's ID
@@ -29,6 +30,9 @@ record ObservedGroup(
     static final String RELEASED = "";
     static final String TOTAL = "*";
 
+    /** A key starts with its type and the number of its stream, which has no other group. */
+    private static final int NAME_IN_KEY = 9;
+
     private static final int KIND_IN_KEY = 17;
 
     static ObservedGroup of(final SortedMap<byte[], byte[]> rows) {
@@ -41,8 +45,15 @@ record ObservedGroup(
         long redeliverMs = 0;
         long maxDeliveries = 0;
         long removedPending = 0;
+        final byte[] own = rows.keySet().stream()
+                .filter(key -> key[0] == 'g' && key.length == NAME_IN_KEY + 1 && key[NAME_IN_KEY] == 'g')
+                .findFirst()
+                .orElse(null);
         for (final Map.Entry<byte[], byte[]> row : rows.entrySet()) {
             final byte[] key = row.getKey();
+            if (own == null || key.length < NAME_IN_KEY || !Arrays.equals(key, 1, NAME_IN_KEY, own, 1, NAME_IN_KEY)) {
+                continue;
+            }
             final ByteBuffer value = ByteBuffer.wrap(row.getValue()).order(LITTLE_ENDIAN);
             if (key[0] == 'g') {
                 number = value.getLong();

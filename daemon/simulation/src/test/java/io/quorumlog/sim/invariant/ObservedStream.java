@@ -27,6 +27,12 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
     static final ObservedStream MISSING = new ObservedStream("0-0", List.of(), 0);
 
     private static final int NAME_IN_KEY = 7;
+    private static final byte[] NO_POINTERS = {};
+
+    /** By the identity of a stream's row, which successive tables share until it changes. */
+    private static final Map<byte[], Decoded> DECODED_ROWS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private record Decoded(List<byte[]> levels, ObservedStream stream) {}
 
     /** Each message has one field, whose name is the MAXLEN or MINID of its XADD, and whose value is unique. */
     public record Message(String stream, String id, String trimming, String value, long index) {
@@ -68,12 +74,15 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         }
 
         public int compareTo(final String otherId) {
-            return Arrays.compare(numbers(id), numbers(otherId));
-        }
-
-        private static long[] numbers(final String id) {
             final int dash = id.indexOf('-');
-            return new long[] {Long.parseLong(id, 0, dash, 10), Long.parseLong(id, dash + 1, id.length(), 10)};
+            final int otherDash = otherId.indexOf('-');
+            // Numbers without leading zeros are ordered by their length first.
+            if (dash != otherDash) {
+                return dash - otherDash;
+            }
+            return id.length() != otherId.length() && id.regionMatches(0, otherId, 0, dash)
+                    ? id.length() - otherId.length()
+                    : id.compareTo(otherId);
         }
     }
 
@@ -117,61 +126,80 @@ public record ObservedStream(String lastId, List<Message> messages, long expires
         final Map<String, ObservedStream> streams = new TreeMap<>();
         rows.forEach((key, value) -> {
             if (key[0] == 's') {
-                streams.put(
-                        new String(key, NAME_IN_KEY, key.length - NAME_IN_KEY, US_ASCII),
-                        of(ByteBuffer.wrap(value), rows, log));
+                streams.put(new String(key, NAME_IN_KEY, key.length - NAME_IN_KEY, US_ASCII), of(value, rows, log));
             }
         });
         return streams;
     }
 
     private static ObservedStream of(
-            final ByteBuffer row, final SortedMap<byte[], byte[]> rows, final LongFunction<ObservedEntry> log) {
+            final byte[] value, final SortedMap<byte[], byte[]> rows, final LongFunction<ObservedEntry> log) {
+        final ByteBuffer row = ByteBuffer.wrap(value);
         final long[] fields = new long[11];
         Arrays.setAll(fields, unused -> next(row));
-        final List<Long> indexes = new ArrayList<>();
+        final List<byte[]> levels = new ArrayList<>();
         for (long level = fields[8]; level > 0; level--) {
             final ByteBuffer key = ByteBuffer.allocate(10)
                     .order(LITTLE_ENDIAN)
                     .put((byte) 'i')
                     .putLong(fields[0])
                     .put((byte) level);
-            flatten(ByteBuffer.wrap(rows.getOrDefault(key.array(), new byte[0])), log, indexes);
+            levels.add(rows.getOrDefault(key.array(), NO_POINTERS));
+        }
+        final Decoded known = DECODED_ROWS.get(value);
+        if (known != null && known.levels().equals(levels)) {
+            return known.stream();
+        }
+        final List<Long> indexes = new ArrayList<>();
+        long trimmed = fields[6];
+        for (final byte[] level : levels) {
+            trimmed = flatten(ByteBuffer.wrap(level), trimmed, log, indexes);
         }
         if (next(row) > 0) { // The number of pointers, and the last one's ID and index, and the list's length.
             next(row);
             next(row);
             next(row);
             final int length = (int) next(row);
-            flatten(row.slice(row.position(), length), log, indexes);
+            flatten(row.slice(row.position(), length), trimmed, log, indexes);
         }
-        final List<Message> live = indexes.stream()
-                .skip(fields[6])
-                .map(index -> Message.of(log.apply(index)))
-                .toList();
-        return new ObservedStream(fields[1] + "-" + fields[2], live, fields[10]);
+        final List<Message> live =
+                indexes.stream().map(index -> Message.of(log.apply(index))).toList();
+        final ObservedStream stream = new ObservedStream(fields[1] + "-" + fields[2], live, fields[10]);
+        DECODED_ROWS.put(value, new Decoded(levels, stream));
+        return stream;
     }
 
-    private static void flatten(
-            final ByteBuffer pointers, final LongFunction<ObservedEntry> log, final List<Long> indexes) {
+    /** Adds the indexes of the messages after the trimmed ones. Returns how many of those are still to come. */
+    private static long flatten(
+            final ByteBuffer pointers,
+            final long trimmedBefore,
+            final LongFunction<ObservedEntry> log,
+            final List<Long> indexes) {
         long index = 0;
+        long trimmed = trimmedBefore;
         while (pointers.hasRemaining()) {
             next(pointers);
             next(pointers);
             final long distance = next(pointers);
             index += distance % 2 == 0 ? distance / 2 : -(distance + 1) / 2;
-            if (next(pointers) == 1) {
+            final long count = next(pointers);
+            final long oldest = count == 1 ? index : index - next(pointers);
+            if (count <= trimmed) {
+                trimmed -= count;
+            } else if (count == 1) {
                 indexes.add(index);
             } else {
-                final long oldest = index - next(pointers);
                 final int first = indexes.size();
-                flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), log, indexes);
+                flatten(ByteBuffer.wrap(log.apply(index).payload()).position(Long.BYTES), 0, log, indexes);
                 if (oldest != Collections.min(indexes.subList(first, indexes.size()))) {
                     throw new BrokenInvariant(
                             "PointersResolve", "the oldest message of node " + index + " is not " + oldest);
                 }
+                indexes.subList(first, first + (int) trimmed).clear();
+                trimmed = 0;
             }
         }
+        return trimmed;
     }
 
     private static long next(final ByteBuffer bytes) {

@@ -34,7 +34,8 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
     private final NavigableMap<Long, Long> lowestIndexes = new TreeMap<>(Map.of(0L, Long.MAX_VALUE));
 
     private final Map<String, Long> terms = new HashMap<>();
-    private boolean explainsChanges = true;
+    private Predicate<String> isExempt = name -> false;
+    private boolean isUsed;
     private int expired;
 
     StreamsAreLinearizable(final CommittedLog committed, final TableIsReplay tables) {
@@ -72,9 +73,10 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         return change;
     }
 
-    /** For clients that check their streams themselves. */
-    public void allowAnyChange() {
-        explainsChanges = false;
+    /** The changes of these streams need no explanation, because their clients check them. */
+    public void exempt(final Predicate<String> names) {
+        isExempt = isExempt.or(names);
+        isUsed = true;
     }
 
     /** Of a committed message. */
@@ -149,10 +151,10 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
             final Map<String, ObservedStream> next = new TreeMap<>(states.get(now()));
             next.computeIfPresent(copy.stream(), (name, stream) -> stream.movedTo(copy));
             states.add(next);
-        } else if ((!added.isEmpty() || !explainsChanges || !changes.isEmpty())
+        } else if ((!added.isEmpty() || isUsed || !changes.isEmpty())
                 && (entry.kind() == RecordKind.TABLE || entry.kind() == RecordKind.CHECKPOINT)) {
             states.add(ObservedStream.all(tables.rowsAfter(entry.index(), entry.term()), committed::entry));
-            checkRows(states.get(now() - 1), states.get(now()), entry);
+            checkRows(withoutExempt(now() - 1), withoutExempt(now()), entry);
             lowestIndexes.put(
                     entry.index(),
                     states.get(now()).values().stream()
@@ -162,12 +164,18 @@ public final class StreamsAreLinearizable extends SimulationInvariant {
         }
     }
 
+    private Map<String, ObservedStream> withoutExempt(final int state) {
+        final Map<String, ObservedStream> streams = new TreeMap<>(states.get(state));
+        streams.keySet().removeIf(isExempt);
+        return streams;
+    }
+
     /** The rows must agree with the messages so far, except for one other change, which always ends its batch. */
     private void checkRows(
             final Map<String, ObservedStream> before,
             final Map<String, ObservedStream> after,
             final ObservedEntry entry) {
-        boolean isExplained = !explainsChanges || before.equals(after);
+        boolean isExplained = before.equals(after);
         for (final StreamChange change : changes) {
             final boolean fits = change.fits(before, after, entry.timestampMs());
             change.fitsAnEntry |= fits;

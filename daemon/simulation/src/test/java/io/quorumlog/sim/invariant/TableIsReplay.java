@@ -21,7 +21,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class TableIsReplay extends SimulationInvariant {
     private static final SortedMap<byte[], byte[]> EMPTY = new TreeMap<>(Arrays::compareUnsigned);
 
+    private static final byte NO_TYPE = 0;
+
+    /** A patch changes no version, so a table that seems unchanged is still compared now and then. */
+    private static final int CHECK_EVERY = 16;
+
     private record Position(long index, long term) {}
+
+    private record Checked(RowMap rows, long version, long index, long term) {}
+
+    private final Map<Integer, Checked> checked = new HashMap<>();
+    private int skipped;
 
     /** The rows after each entry that was ever written; missing if the table was unused. */
     private final Map<Position, SortedMap<byte[], byte[]>> replays = new HashMap<>();
@@ -74,19 +84,39 @@ final class TableIsReplay extends SimulationInvariant {
         if (member.endsWithinBatch()) {
             return; // A leader's changes are not in its log before the batch ends.
         }
-        boolean hasRow = rows.findAfter(noKey, 0, 0, row);
-        for (final Map.Entry<byte[], byte[]> expected :
-                rowsAfter(member.lastIndex(), member.lastTerm()).entrySet()) {
+        final Checked state = new Checked(rows, rows.version(), member.lastIndex(), member.lastTerm());
+        if (state.equals(checked.put(member.id(), state)) && ++skipped % CHECK_EVERY != 0) {
+            return;
+        }
+        final String difference = difference(rowsAfter(member.lastIndex(), member.lastTerm()), rows, NO_TYPE);
+        if (difference != null) {
+            throw broken(member + " " + difference);
+        }
+    }
+
+    /** Says how a table differs from the expected rows, apart from those of one type. Returns null if it does not. */
+    String difference(final SortedMap<byte[], byte[]> all, final RowMap rows, final byte ignoredType) {
+        boolean hasRow = skip(rows.findAfter(noKey, 0, 0, row), rows, ignoredType);
+        for (final Map.Entry<byte[], byte[]> expected : all.entrySet()) {
+            if (expected.getKey()[0] == ignoredType) {
+                continue;
+            }
             if (!hasRow
                     || !holds(row.keyOffset(), row.keyLength(), expected.getKey())
                     || !holds(row.valueOffset(), row.valueLength(), expected.getValue())) {
-                throw broken(member + " lacks or has changed the row " + Arrays.toString(expected.getKey()));
+                return "lacks or has changed the row " + Arrays.toString(expected.getKey());
             }
+            hasRow = skip(rows.next(row), rows, ignoredType);
+        }
+        return hasRow ? "has a row that its log does not have" : null;
+    }
+
+    private boolean skip(final boolean isAtRow, final RowMap rows, final byte type) {
+        boolean hasRow = isAtRow;
+        while (hasRow && row.buffer().getByte(row.keyOffset()) == type) {
             hasRow = rows.next(row);
         }
-        if (hasRow) {
-            throw broken(member + " has a row that its log does not have");
-        }
+        return hasRow;
     }
 
     private boolean holds(final int offset, final int length, final byte[] expected) {

@@ -1,0 +1,46 @@
+package io.quorumlog.sim;
+
+import java.util.Locale;
+
+/** A workload or a part of the product that a run may have. A {@link Mix} says which of them it has. */
+enum Feature {
+    /** APPEND, READ, TAIL and the administrative commands. */
+    PLAIN_ENTRIES(100),
+    /** Exactly-once writers, their batches, and fresh reads. */
+    WRITERS(100),
+    /** See {@link SimFailovers}. */
+    FAST_FAILOVERS(70),
+    STREAMS(100),
+    GROUPS(100),
+    /** Redelivery, dead letters, MAXAGE and the group commands of Redis 8. It implies {@link #GROUPS}. */
+    POLICIES(70),
+    /** MULTI, WATCH and idempotent IDs. */
+    TRANSACTIONS(100),
+    /** See {@link SimSequenceClient}. */
+    PIPELINES(70),
+    FORWARDING(150),
+    /** Compaction and OOM. Such a run costs several times as much as another. */
+    FINITE_DISKS(30),
+    /** See {@link SimReads}. */
+    DEFERRED_READS(100),
+    MEMBERSHIP_CHANGES(100),
+    /** Members run an older release, and are upgraded and downgraded. */
+    UPGRADES(70),
+    BACKUPS(100),
+    /** Disks hang and partitions last for longer than any request may wait, and clients do not give up. */
+    LONG_OUTAGES(70),
+    /** A script in a healthy cluster, which takes the place of all other features and of the faults. */
+    OPERATOR_MISTAKES(0);
+
+    /** How often a seed draws it, in percent of the usual rate. */
+    final int weight;
+
+    Feature(final int weight) {
+        this.weight = weight;
+    }
+
+    /** Its name on the command line. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

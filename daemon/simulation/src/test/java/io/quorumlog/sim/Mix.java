@@ -1,0 +1,115 @@
+package io.quorumlog.sim;
+
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The features of one run. A seed and a mix determine the whole run, so a test that names its mix runs the same after a
+ * new feature was added.
+ */
+record Mix(Set<Feature> features) {
+    /** The chance of each feature in percent. Many seeds have few features, so that rare paths stay frequent. */
+    private static final List<Integer> DENSITIES = List.of(8, 8, 20, 20, 35, 60);
+
+    private static final int OPERATOR_MISTAKES_PERCENT = 1;
+
+    /** The features that send requests of their own. */
+    private static final List<Feature> WORKLOADS = List.of(
+            Feature.PLAIN_ENTRIES,
+            Feature.WRITERS,
+            Feature.STREAMS,
+            Feature.GROUPS,
+            Feature.TRANSACTIONS,
+            Feature.PIPELINES);
+
+    Mix {
+        final Set<Feature> all = EnumSet.noneOf(Feature.class);
+        all.addAll(features);
+        if (all.contains(Feature.POLICIES)) {
+            all.add(Feature.GROUPS);
+        }
+        if (all.contains(Feature.OPERATOR_MISTAKES) && all.size() > 1) {
+            throw new IllegalArgumentException("operator-mistakes is a script, and runs without other features");
+        }
+        features = all;
+    }
+
+    static Mix of(final Feature... features) {
+        return new Mix(Set.of(features));
+    }
+
+    /** Reads what {@link #toString} has written. */
+    static Mix parse(final String text) {
+        return new Mix(Stream.of(text.split(",")).map(Mix::feature).collect(Collectors.toSet()));
+    }
+
+    private static Feature feature(final String text) {
+        return Arrays.stream(Feature.values())
+                .filter(feature -> feature.text().equals(text))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not a feature"));
+    }
+
+    static Mix draw(final long seed) {
+        return draw(seed, Set.of(), Set.of());
+    }
+
+    /** The mix of a seed, with some features forced and others excluded. */
+    static Mix draw(final long seed, final Set<Feature> with, final Set<Feature> without) {
+        final Mix forced = new Mix(with);
+        if (without.stream().anyMatch(forced::has)) {
+            throw new IllegalArgumentException("an excluded feature is among the forced ones, " + forced);
+        }
+        final SimRandom random = new SimRandom(Long.reverse(seed));
+        final boolean isScript = random.percent(OPERATOR_MISTAKES_PERCENT) && with.isEmpty();
+        if (forced.has(Feature.OPERATOR_MISTAKES) || (isScript && !without.contains(Feature.OPERATOR_MISTAKES))) {
+            return of(Feature.OPERATOR_MISTAKES);
+        }
+        final int density = DENSITIES.get(random.below(DENSITIES.size()));
+        final Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (final Feature feature : Feature.values()) {
+            if (random.percent(density * feature.weight / 100)) {
+                features.add(feature);
+            }
+        }
+        features.removeAll(without);
+        if (without.contains(Feature.GROUPS)) {
+            features.remove(Feature.POLICIES);
+        }
+        features.addAll(with);
+        final List<Feature> allowed =
+                WORKLOADS.stream().filter(each -> !without.contains(each)).toList();
+        if (new Mix(features).workloads() == 0) {
+            if (allowed.isEmpty()) {
+                throw new IllegalArgumentException("no feature that sends requests is left");
+            }
+            features.add(allowed.get(random.percent(50) ? 0 : random.below(allowed.size())));
+        }
+        return new Mix(features);
+    }
+
+    boolean has(final Feature feature) {
+        return features.contains(feature);
+    }
+
+    /** How many of its features send requests of their own. */
+    long workloads() {
+        return WORKLOADS.stream().filter(this::has).count();
+    }
+
+    /** Whether any client uses streams. */
+    boolean usesStreams() {
+        return Stream.of(Feature.STREAMS, Feature.GROUPS, Feature.TRANSACTIONS, Feature.PIPELINES, Feature.FINITE_DISKS)
+                .anyMatch(this::has);
+    }
+
+    /** As {@code --mix} takes it. */
+    @Override
+    public String toString() {
+        return features.stream().map(Feature::text).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorumlog.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.quorumlog.sim.invariant.BrokenInvariant;
+import java.util.ArrayDeque;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The oldest request of a connection gets a reply, or the connection closes, within the time that {@code
+ * docs/concepts/guarantees.md} names. The time starts again when the node finds a leader, and does not run while the node is
+ * paused or the client does not read.
+ */
+final class ReplyDeadline {
+    private static final Pattern BLOCK = Pattern.compile("\r\nBLOCK\r\n\\$\\d+\r\n(\\d+)\r\n");
+    /** The options of a request are within its first bytes. */
+    private static final int OPTIONS_BYTES = 200;
+
+    private static final int WAIT_TIMEOUTS = 10;
+    private static final int LEADER_TIMEOUTS = 2;
+    private static final int HUNG_DISK_TIMEOUTS = 10;
+    /** For the client's own network, and for clocks that drift by up to 5%. */
+    private static final int SLACK_TIMEOUTS = 2;
+    /** So long a write may wait for the cleaner. */
+    private static final long CLEANER_WAIT_NS = 30_000_000_000L;
+
+    /** @param blockMs its BLOCK option, or -1 */
+    private record Request(Object what, long sentNs, long blockMs) {}
+
+    private final Simulation simulation;
+    private final SimNode node;
+    private final ArrayDeque<Request> requests = new ArrayDeque<>();
+    private long progressNs;
+
+    ReplyDeadline(final Simulation simulation, final SimNode node) {
+        this.simulation = simulation;
+        this.node = node;
+    }
+
+    void onRequest(final Object what, final byte[] bytes) {
+        final Matcher block = BLOCK.matcher(new String(bytes, 0, Math.min(bytes.length, OPTIONS_BYTES), ISO_8859_1));
+        requests.add(new Request(what, simulation.queue().nowNs(), block.find() ? Long.parseLong(block.group(1)) : -1));
+    }
+
+    /** The client has read a part of a reply, or has kept the node from writing. */
+    void onProgress() {
+        progressNs = simulation.queue().nowNs();
+    }
+
+    void onReply() {
+        final long waitedNs = simulation.queue().nowNs() - requests.remove().sentNs();
+        if (waitedNs >= WAIT_TIMEOUTS * simulation.plan().electionTimeoutNs) {
+            simulation.reached(Outcome.ANSWERED_AT_DEADLINE);
+        }
+        if (node.disk().hangs()) {
+            simulation.reached(Outcome.ANSWERED_WITH_HUNG_DISK);
+        }
+    }
+
+    void check() {
+        final Request oldest = requests.peek();
+        if (oldest == null || oldest.blockMs() == 0 || !node.isUp()) {
+            return;
+        }
+        final long sinceNs = Math.max(Math.max(oldest.sentNs(), progressNs), node.waitsSinceNs());
+        final long waitedNs = simulation.queue().nowNs() - sinceNs;
+        if (waitedNs > WAIT_TIMEOUTS * simulation.plan().electionTimeoutNs && waitedNs > limitNs(oldest, sinceNs)) {
+            throw new BrokenInvariant(
+                    "RepliesInTime",
+                    "member " + node.id() + " has not answered " + oldest.what() + " for " + waitedNs / 1_000_000
+                            + " ms");
+        }
+    }
+
+    private long limitNs(final Request oldest, final long sinceNs) {
+        final FaultPlan plan = simulation.plan();
+        boolean hasHung = plan.slowFlushPerMillion > 0;
+        for (int id = 1; id <= plan.nodes; id++) {
+            hasHung |= simulation.node(id).disk().hangsUntilNs() > sinceNs;
+        }
+        final boolean blocks = requests.stream().anyMatch(request -> request.blockMs() >= 0);
+        final int timeouts = (blocks ? 2 : 1) * (WAIT_TIMEOUTS + LEADER_TIMEOUTS)
+                + (hasHung ? HUNG_DISK_TIMEOUTS : 0)
+                + SLACK_TIMEOUTS;
+        return timeouts * plan.longestTimeoutNs()
+                + Math.max(0, oldest.blockMs()) * 1_000_000
+                + (plan.disks.isFinite() && simulation.mayLackSpace() ? CLEANER_WAIT_NS : 0);
+    }
+}
