@@ -1,7 +1,7 @@
 package io.quorumlog.clock;
 
 import io.quorumlog.codec.peer.ClockReading;
-import io.quorumlog.replica.PeerTransport;
+import io.quorumlog.membership.PeerTransport;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;

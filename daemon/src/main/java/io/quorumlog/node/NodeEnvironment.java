@@ -1,7 +1,7 @@
 package io.quorumlog.node;
 
 import io.quorumlog.auth.AccessPolicy;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.net.EventLoop;
 import io.quorumlog.node.monitor.MetricsWriter;

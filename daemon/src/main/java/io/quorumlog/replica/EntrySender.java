@@ -9,6 +9,7 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.LogReader;
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.membership.PerMember;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.NullMarked;

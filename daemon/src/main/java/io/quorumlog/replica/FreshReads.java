@@ -2,6 +2,7 @@ package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.ReadIndexMessage;
 import io.quorumlog.codec.record.Level;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;

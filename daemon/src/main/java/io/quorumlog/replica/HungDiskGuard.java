@@ -1,7 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.peer.AppendEntries;
-import io.quorumlog.command.NodeContext;
+import io.quorumlog.connection.NodeContext;
 import io.quorumlog.raft.Raft;
 import org.jspecify.annotations.NullMarked;
 

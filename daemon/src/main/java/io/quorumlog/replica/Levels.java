@@ -10,6 +10,7 @@ import io.quorumlog.membership.PerMember;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.space.Retention;
 import io.quorumlog.state.ClusterIdentity;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.LevelMessages;
@@ -21,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * There is no such wait in a new cluster, nor when a disk would fill because retention needs the level. An
  * existing cluster passes {@link Level#HIGHEST_AUTOMATIC} only by command.
  */
-final class Levels {
+public final class Levels {
     /** What another member said when it was last connected; zeros if it never was. */
     private static final class Peer {
         int speaks;
@@ -45,7 +46,7 @@ final class Levels {
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Short.BYTES + 1]);
 
     /** @param identity becomes the first entry of a cluster that this member would found now */
-    Levels(
+    public Levels(
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
@@ -68,7 +69,7 @@ final class Levels {
     }
 
     /** What a member speaks, as it said when it was connected last; 0 if it never was. */
-    int speaks(final int member) {
+    public int speaks(final int member) {
         return member == config.memberId() ? ownLevel() : others.of(member).speaks;
     }
 
@@ -91,7 +92,7 @@ final class Levels {
     }
 
     /** What an operator must do so that retention can work. */
-    String howToRaise() {
+    public String howToRaise() {
         final int member = blockingMember();
         if (member != 0) {
             return "Member " + member + " allows only level " + speaks(member) + ": "

@@ -3,6 +3,7 @@ package io.quorumlog.replica;
 import io.quorumlog.codec.peer.MembersMessage;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.Membership;
 import java.util.Map;
 import java.util.Objects;

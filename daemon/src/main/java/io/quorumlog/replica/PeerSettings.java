@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  * The settings of all members, as far as this one has learned them. They count while a member is away. Allocates only
  * when a connection begins.
  */
-final class PeerSettings {
+public final class PeerSettings {
     private final ReplicaConfig config;
     private final PeerDirectory directory;
     private final ReplicaEnvironment surroundings;
@@ -26,7 +26,7 @@ final class PeerSettings {
     private int lowestLevel;
     private int version;
 
-    PeerSettings(
+    public PeerSettings(
             final ReplicaConfig config,
             final ReplicaLog log,
             final PeerDirectory directory,
@@ -92,11 +92,11 @@ final class PeerSettings {
     }
 
     /** Changes whenever anything may have been learned. */
-    int version() {
+    public int version() {
         return version;
     }
 
-    PeerDirectory directory() {
+    public PeerDirectory directory() {
         return directory;
     }
 
@@ -109,12 +109,12 @@ final class PeerSettings {
     }
 
     /** The most generous value of each setting, among this member and all voters whose settings are known. */
-    Retained mostGenerous() {
+    public Retained mostGenerous() {
         return mostGenerous;
     }
 
     /** A voter whose retention settings were never learned; 0 if there is none. */
-    int unknownMember() {
+    public int unknownMember() {
         return unknownMember;
     }
 
@@ -124,7 +124,7 @@ final class PeerSettings {
     }
 
     /** The settings of this member and of all that are known, by ID. */
-    Map<Integer, Retained> all() {
+    public Map<Integer, Retained> all() {
         final Map<Integer, Retained> all = new TreeMap<>(retention);
         all.keySet().removeIf(id -> !directory.isPeer(id));
         all.put(config.memberId(), config.retention());
@@ -132,7 +132,7 @@ final class PeerSettings {
     }
 
     /** The member whose value of a setting is in effect: this one, unless another is more generous. */
-    int memberThatSets(final ToLongFunction<Retained> setting) {
+    public int memberThatSets(final ToLongFunction<Retained> setting) {
         final long value = setting.applyAsLong(mostGenerous);
         if (setting.applyAsLong(config.retention()) != value) {
             for (final Map.Entry<Integer, Retained> peer : retention.entrySet()) {

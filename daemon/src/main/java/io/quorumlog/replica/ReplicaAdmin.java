@@ -1,12 +1,15 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.Admin;
+import io.quorumlog.connection.Admin;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
 import io.quorumlog.membership.MembershipChanges;
 import io.quorumlog.metrics.TrimCause;
 import io.quorumlog.raft.Raft;
+import io.quorumlog.space.BackupHold;
+import io.quorumlog.space.DiskAdmission;
+import io.quorumlog.space.Retention;
 import io.quorumlog.state.Compaction;
 import io.quorumlog.status.NodeStatus;
 import io.quorumlog.status.PendingText;

@@ -1,13 +1,15 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.Consensus;
 import io.quorumlog.command.DiskUse;
+import io.quorumlog.connection.Consensus;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.membership.PeerDirectory;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.Raft;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.space.DiskAdmission;
+import io.quorumlog.space.MemberCapacity;
 import io.quorumlog.table.Proposer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;

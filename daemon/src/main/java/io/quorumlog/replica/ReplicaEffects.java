@@ -8,8 +8,11 @@ import io.quorumlog.codec.peer.StartLog;
 import io.quorumlog.codec.peer.VoteReply;
 import io.quorumlog.log.DiskWait;
 import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.RaftEffects;
 import io.quorumlog.raft.RoleKind;
+import io.quorumlog.space.DiskPressure;
+import io.quorumlog.space.MemberCapacity;
 import org.agrona.MutableDirectBuffer;
 
 /** Carries out the core's effects: frames go to the transport, entries from the log straight into them. */

@@ -1,7 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.auth.AccessPolicy;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.DiskSpace;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.raft.RoleKind;

@@ -1,7 +1,7 @@
 package io.quorumlog.replica;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.command.LogView;
+import io.quorumlog.connection.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.DiskReads;

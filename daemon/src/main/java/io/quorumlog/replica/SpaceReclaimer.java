@@ -2,6 +2,13 @@ package io.quorumlog.replica;
 
 import io.quorumlog.raft.Raft;
 import io.quorumlog.session.Sessions;
+import io.quorumlog.space.Capacity;
+import io.quorumlog.space.CleaningPolicy;
+import io.quorumlog.space.DiskAdmission;
+import io.quorumlog.space.MemberCapacity;
+import io.quorumlog.space.Retention;
+import io.quorumlog.space.RetentionWarnings;
+import io.quorumlog.space.TrimmedFiles;
 import io.quorumlog.stream.cleaner.Cleaner;
 import io.quorumlog.table.BackgroundTask;
 import io.quorumlog.table.Checkpointer;

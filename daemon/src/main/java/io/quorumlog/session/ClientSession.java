@@ -7,14 +7,14 @@ import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.server.RequestParser;
-import io.quorumlog.command.ActiveCommand;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.PendingReplies;
-import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.RequestLimits;
 import io.quorumlog.command.compat.Subscriptions;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.RequestLimits;
 import org.agrona.DirectBuffer;
 
 /**

@@ -4,23 +4,23 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.CommandFlag;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.Admission;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.NodeContext;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.Prefetch;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Route;
-import io.quorumlog.command.Subcommands;
 import io.quorumlog.command.compat.ConnectionCommands;
 import io.quorumlog.command.compat.Subscriptions;
-import io.quorumlog.command.forward.Forwarder;
-import io.quorumlog.command.reply.RepeatedRead;
-import io.quorumlog.command.reply.ReplyStage;
-import io.quorumlog.command.transaction.TransactionCommands;
+import io.quorumlog.connection.Admission;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.NodeContext;
+import io.quorumlog.connection.Prefetch;
+import io.quorumlog.connection.reply.RepeatedRead;
+import io.quorumlog.connection.reply.ReplyStage;
+import io.quorumlog.forward.Forwarder;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
+import io.quorumlog.request.Subcommands;
+import io.quorumlog.transaction.TransactionCommands;
 
 /** Takes every request through the same stages: parse, forward, admit, prefetch, apply, and then {@link ReplyStage}. One per node. */
 final class CommandDispatcher {

@@ -1,8 +1,8 @@
 package io.quorumlog.session;
 
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Consensus;
-import io.quorumlog.command.NodeContext;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.connection.NodeContext;
 import io.quorumlog.log.format.DiskReads;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorumlog.session;
 
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyOutput;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorumlog.session;
 
-import io.quorumlog.command.Ports;
+import io.quorumlog.connection.Ports;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.quorumlog.session;
 
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.command.ReplySlots;
-import io.quorumlog.command.RequestLimits;
+import io.quorumlog.connection.ReplySlots;
+import io.quorumlog.request.RequestLimits;
 
 /**
  * The node's settings that concern sessions.

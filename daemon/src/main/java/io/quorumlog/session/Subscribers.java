@@ -1,7 +1,7 @@
 package io.quorumlog.session;
 
-import io.quorumlog.command.NodeContext;
-import io.quorumlog.command.Ports;
+import io.quorumlog.connection.NodeContext;
+import io.quorumlog.connection.Ports;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

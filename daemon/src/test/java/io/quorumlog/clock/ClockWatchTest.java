@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.ClockReading;
-import io.quorumlog.replica.PeerTransport;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.replica.ReplicaPort;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

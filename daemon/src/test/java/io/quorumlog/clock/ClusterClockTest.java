@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.peer.ClockReading;
-import io.quorumlog.replica.PeerTransport;
+import io.quorumlog.membership.PeerTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

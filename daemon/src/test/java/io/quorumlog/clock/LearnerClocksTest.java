@@ -3,7 +3,7 @@ package io.quorumlog.clock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorumlog.codec.peer.ClockReading;
-import io.quorumlog.replica.PeerTransport;
+import io.quorumlog.membership.PeerTransport;
 import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.connection.LostTerms;
 import org.junit.jupiter.api.Test;
 
 class LostTermsTest {

@@ -2,6 +2,7 @@ package io.quorumlog.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorumlog.connection.WriterOrder;
 import org.junit.jupiter.api.Test;
 
 /** The last argument of {@code mustFollow} is the writer's last number, which OUTCOME or another connection has raised. */

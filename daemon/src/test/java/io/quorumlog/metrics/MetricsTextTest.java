@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
 import io.quorumlog.status.GroupLags;
 import io.quorumlog.status.NodeStatus;

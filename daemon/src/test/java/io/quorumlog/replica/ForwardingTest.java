@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.auth.Users;
 import io.quorumlog.codec.command.Permission;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.session.DrainStage;
 import io.quorumlog.table.TableLimits;
 import java.util.Collections;

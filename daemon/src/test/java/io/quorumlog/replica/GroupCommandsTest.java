@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.quorumlog.command.Errors;
+import io.quorumlog.request.Errors;
 import io.quorumlog.seeds.Seeds;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.table.TableLimits;

@@ -4,8 +4,8 @@ import static io.quorumlog.replica.StreamTransactionTest.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.Errors;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.request.Errors;
 import io.quorumlog.table.TableLimits;
 import java.util.Set;
 import java.util.TreeSet;

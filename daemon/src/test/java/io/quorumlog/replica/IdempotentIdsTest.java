@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.Errors;
+import io.quorumlog.request.Errors;
 import io.quorumlog.table.TableLimits;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

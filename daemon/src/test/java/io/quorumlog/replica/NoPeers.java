@@ -1,5 +1,6 @@
 package io.quorumlog.replica;
 
+import io.quorumlog.membership.PeerTransport;
 import org.agrona.MutableDirectBuffer;
 
 /** The transport of a cluster with one member. */

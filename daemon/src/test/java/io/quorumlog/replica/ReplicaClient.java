@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.ClientInfo;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;

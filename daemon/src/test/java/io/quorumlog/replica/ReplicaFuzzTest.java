@@ -16,6 +16,7 @@ import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
 import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.raft.Invariant;
 import io.quorumlog.raft.Membership;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorumlog.codec.peer.AppendReply;
 import io.quorumlog.replica.ReplicaConfig.Retained;
 import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.space.DiskPressure;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.MessageEntry;
-import io.quorumlog.command.Errors;
+import io.quorumlog.request.Errors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

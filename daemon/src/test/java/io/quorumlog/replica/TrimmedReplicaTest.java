@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.auth.ClientInfo;
 import io.quorumlog.codec.record.Level;
-import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.MemoryRecordStream;
 import io.quorumlog.log.RecoveredLog;
 import io.quorumlog.log.ReplicaLog;
@@ -15,6 +14,7 @@ import io.quorumlog.log.format.NodeIdentity;
 import io.quorumlog.log.recovery.Recovery;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import java.util.ArrayList;
 import java.util.List;

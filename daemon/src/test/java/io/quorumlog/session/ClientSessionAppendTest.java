@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.RequestLimits;
+import io.quorumlog.request.RequestLimits;
 import org.junit.jupiter.api.Test;
 
 /** APPEND, APPENDIF and LAST: what becomes of an entry, and in which order the client hears of it. */

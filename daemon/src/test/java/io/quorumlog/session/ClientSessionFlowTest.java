@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.command.Command;
-import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.ReplySlots;
+import io.quorumlog.connection.ReplySlots;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.seeds.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

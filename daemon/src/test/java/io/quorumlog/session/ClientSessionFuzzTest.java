@@ -3,10 +3,10 @@ package io.quorumlog.session;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.RequestLimits;
 import io.quorumlog.fuzz.FuzzRun;
 import io.quorumlog.fuzz.Requests;
+import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.RequestLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

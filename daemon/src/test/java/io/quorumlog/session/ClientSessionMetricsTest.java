@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.status.ErrorCounts;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.RecordKind;
-import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.DamagedLogException;
+import io.quorumlog.request.ReplyOutput;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

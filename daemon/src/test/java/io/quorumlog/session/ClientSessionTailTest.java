@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import org.junit.jupiter.api.Test;
 
 /** TAIL: pushes each committed entry once, and how it ends. */

@@ -6,7 +6,7 @@ import io.quorumlog.clock.ClusterClock;
 import io.quorumlog.codec.peer.ClockReading;
 import io.quorumlog.codec.peer.FrameReader;
 import io.quorumlog.codec.peer.PeerLimits;
-import io.quorumlog.replica.PeerTransport;
+import io.quorumlog.membership.PeerTransport;
 import io.quorumlog.replica.Replica;
 import java.util.BitSet;
 import java.util.stream.IntStream;

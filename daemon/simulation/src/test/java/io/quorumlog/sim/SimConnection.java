@@ -1,7 +1,7 @@
 package io.quorumlog.sim;
 
 import io.quorumlog.auth.ClientInfo;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.replica.Replica;
 import io.quorumlog.session.ClientSession;
 import java.util.Arrays;

@@ -302,7 +302,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("RetentionNeedsConsent"),
-            "replica/Retention.java",
+            "space/Retention.java",
             "isWaiting ? Retained.ALL : peers.mostGenerous()",
             "isWaiting ? Retained.ALL : config.retention()"),
     RETENTION_THAT_FORGETS_SETTINGS_AT_A_RESTART(
@@ -322,7 +322,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("RetentionNeedsConsent"),
-            "replica/Retention.java",
+            "space/Retention.java",
             "isWaiting = peers.unknownMember() != 0",
             "isWaiting = false"),
     FREE_BYTES_WITHOUT_CONSENT(
@@ -342,7 +342,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("OnlyVotersCauseTrims"),
-            "replica/DiskPressure.java",
+            "space/DiskPressure.java",
             "directory.members().isVoter(member) && !reply.isBlank()",
             "!reply.isBlank()"),
     TRIM_FOR_A_BLANK_MEMBER(
@@ -352,7 +352,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("OnlyVotersCauseTrims"),
-            "replica/DiskPressure.java",
+            "space/DiskPressure.java",
             "directory.members().isVoter(member) && !reply.isBlank()",
             "directory.members().isVoter(member)"),
     BOOTSTRAP_DESPITE_A_CLUSTER(
@@ -382,7 +382,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("RetentionNeedsConsent"),
-            "replica/Expiry.java",
+            "space/Expiry.java",
             "log.reader().timestampMs(middle) < cutoffMs",
             "true"),
     GATHERING_THAT_EACH_TURN_PROLONGS(
@@ -473,7 +473,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("ToldTruth", "OnceIsOnce"),
-            "command/reply/ReplyStage.java",
+            "connection/reply/ReplyStage.java",
             "result.second()), await(result, context)",
             "result.second()), result.changes() > 0 ? Await.OWN_ENTRY : Await.EARLIER_ENTRY"),
     OUTCOME_THAT_GIVES_UP_NOTHING(
@@ -493,7 +493,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("ToldTruth"),
-            "command/PendingReplies.java",
+            "connection/PendingReplies.java",
             "fateOfRead(0, number())",
             "fateOfRead(0, 0)"),
     FORGOTTEN_WRITER_THAT_IS_ACCEPTED(
@@ -525,7 +525,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("WriterKeepsOrder"),
-            "command/writer/WriterChecks.java",
+            "connection/WriterChecks.java",
             "if (earlier == 0) {",
             "if (true) {"),
     FRAME_THAT_SPLITS_A_BATCH(
@@ -688,7 +688,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "command/Admission.java",
+            "connection/Admission.java",
             "if (!context.isFresh()) {",
             "if (command.level() < Level.STREAMS && !context.isFresh()) {"),
     STREAM_READ_THAT_SHOWS_UNCOMMITTED_MESSAGES(
@@ -698,7 +698,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "command/reply/FreshReply.java",
+            "connection/reply/FreshReply.java",
             "log.commitIndex() >= planIndex",
             "true"),
     DELIVERY_THAT_IS_ANSWERED_AT_ONCE(
@@ -708,7 +708,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
-            "command/reply/ReplyStage.java",
+            "connection/reply/ReplyStage.java",
             "closesOnFailover), await(result, context)",
             "closesOnFailover), result.changes() > 0 ? Await.NOTHING : Await.READ_BARRIER"),
     REPEATED_XACK_THAT_IS_ANSWERED_AT_ONCE(
@@ -718,7 +718,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("DeliveryIsAtLeastOnce"),
-            "command/RequestState.java",
+            "connection/RequestState.java",
             "return result.integer(total);",
             "return result.integer(total).after(Await.EARLIER_ENTRY, 0);"),
     DELIVERY_THAT_IS_NOT_PENDING(
@@ -760,7 +760,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("TransactionsAreAtomic"),
-            "command/transaction/TransactionRun.java",
+            "transaction/TransactionRun.java",
             "handler.dropCondition();",
             ""),
     TRANSACTION_THAT_IS_ANSWERED_AT_ONCE(
@@ -770,7 +770,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("StreamsAreLinearizable"),
-            "command/transaction/TransactionReply.java",
+            "transaction/TransactionReply.java",
             "Await.OWN_ENTRY",
             "Await.NOTHING"),
     BATCH_THAT_LACKS_A_PART(
@@ -820,7 +820,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("LastIsLinearizable", "ReadsSeeWhatWasTold"),
-            "command/RequestState.java",
+            "connection/RequestState.java",
             "requestEnd <= freshUpTo",
             "true"),
     WATCH_THAT_MISSES_A_MESSAGE(
@@ -842,7 +842,7 @@ enum SourceDefect implements KnownMistake {
             Set.of("TransactionsAreAtomic"),
             "command/stream/AddCommand.java",
             "new KnownId(id.ms(), id.sequence()))",
-            "new KnownId(id.ms(), id.sequence())).after(io.quorumlog.command.Await.EARLIER_ENTRY, 0)"),
+            "new KnownId(id.ms(), id.sequence())).after(io.quorumlog.request.Await.EARLIER_ENTRY, 0)"),
     CONFLICT_THAT_IS_TOLD_AT_ONCE(
             "51",
             "IFLAST fails on a state that is neither committed nor confirmed",
@@ -870,7 +870,7 @@ enum SourceDefect implements KnownMistake {
             1,
             100,
             Set.of("Liveness"),
-            "command/reply/PlannedReply.java",
+            "connection/reply/PlannedReply.java",
             "return areMessagesLost() ? NEVER : pinnedIndex;",
             "return NEVER;"),
     TABLE_THAT_IS_READY_WITHOUT_ITS_MESSAGES(
@@ -1030,7 +1030,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("PlainEntriesAreKept"),
-            "replica/CleaningPolicy.java",
+            "space/CleaningPolicy.java",
             "compacts ? firstPlain()",
             "compacts ? raft.commitIndex() + 1"),
     COMPACTION_THAT_IGNORES_OFF(
@@ -1040,7 +1040,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("OffTrimsNothing"),
-            "replica/CleaningPolicy.java",
+            "space/CleaningPolicy.java",
             "log.compaction() == Compaction.AUTO",
             "true"),
     COMPACTION_THAT_NEVER_STARTS(
@@ -1050,7 +1050,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("WritesResume"),
-            "replica/CleaningPolicy.java",
+            "space/CleaningPolicy.java",
             "log.compaction() == Compaction.AUTO",
             "false"),
     LEADER_THAT_IGNORES_OTHER_DISKS(
@@ -1060,7 +1060,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("MajorityHasSpace"),
-            "replica/MemberCapacity.java",
+            "space/MemberCapacity.java",
             "atMost > spare",
             "false"),
     REPLY_READ_BEFORE_COMMIT(
@@ -1070,7 +1070,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/forward/Forwarder.java",
+            "forward/Forwarder.java",
             "entries.firstIndex() <= commitIndex",
             "entries.firstIndex() < Long.MAX_VALUE"),
     RESEND_BEFORE_BARRIER(
@@ -1080,7 +1080,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/forward/Forwarder.java",
+            "forward/Forwarder.java",
             "toClose.clear();",
             "toClose.clear(); forEachConnection(this::endSession);"),
     NEW_LEADER_SKIPS_BARRIER(
@@ -1090,7 +1090,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("Liveness", "RunsOnceInOrder"),
-            "command/forward/OriginConnection.java",
+            "forward/OriginConnection.java",
             "!isLeader && !requests.lastIs",
             "!requests.lastIs"),
     RESEND_AFTER_SNAPSHOT(
@@ -1100,7 +1100,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/forward/Forwarder.java",
+            "forward/Forwarder.java",
             "if (index == 0) {",
             "if (false) {"),
     REPLY_OUTSIDE_ITS_BATCH(
@@ -1110,7 +1110,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/RemoteSession.java",
+            "forward/RemoteSession.java",
             "result.changes() > 0 && !result.isRepeatable()",
             "false"),
     OPEN_KEEPS_OLD_SESSIONS(
@@ -1120,7 +1120,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("Liveness"),
-            "session/remote/RemoteClients.java",
+            "forward/RemoteClients.java",
             "channel.close();",
             ""),
     PARTS_START_AGAIN(
@@ -1130,7 +1130,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/RemoteSession.java",
+            "forward/RemoteSession.java",
             "if (!parts.isEmpty()) {",
             "if (false) {"),
     REPLACED_PARTS_COUNT(
@@ -1140,7 +1140,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/forward/PartHistory.java",
+            "forward/PartHistory.java",
             "parts.removeIf(",
             "parts.stream().anyMatch("),
     DIRECT_REPLY_WITHOUT_PAUSE(
@@ -1150,7 +1150,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/RemoteSession.java",
+            "forward/RemoteSession.java",
             "state = State.UNCONFIRMED;",
             "state = State.IDLE; onSessionReady();"),
     DIRECT_REPLY_OVERTAKES(
@@ -1160,7 +1160,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/RemoteSession.java",
+            "forward/RemoteSession.java",
             "channel.loggedIndex",
             "0"),
     DIRECT_REPLY_WITHOUT_READ_INDEX(
@@ -1170,7 +1170,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/RemoteSession.java",
+            "forward/RemoteSession.java",
             "context.consensus().confirmedRead() >= read",
             "true"),
     LOCAL_NO_CHANGE_RUNS_AGAIN(
@@ -1180,7 +1180,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/PendingReplies.java",
+            "connection/PendingReplies.java",
             "isKept && !isInLeadersTerm()",
             "false"),
     CHANNEL_SURVIVES_LOST_FRAME(
@@ -1190,7 +1190,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "session/remote/Channel.java",
+            "forward/Channel.java",
             "message.number() != framesReceived + 1",
             "message.number() <= framesReceived"),
     NOLEADER_AFTER_SENDING(
@@ -1200,7 +1200,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("RunsOnceInOrder", "StreamsAreLinearizable"),
-            "command/forward/OriginConnection.java",
+            "forward/OriginConnection.java",
             "sent > 0 || parts.has(answered)",
             "false"),
     WATCH_MISSES_DELETION(
@@ -1220,7 +1220,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of("Liveness"),
-            "command/forward/Forwarder.java",
+            "forward/Forwarder.java",
             "opening = ++lastId;",
             "opening = 1;"),
     LEADER_TRUSTS_THE_ORIGIN(
@@ -1240,7 +1240,7 @@ enum SourceDefect implements KnownMistake {
             1,
             200,
             Set.of(Frames.OWN_CHECK),
-            "command/ReplyPlan.java",
+            "request/ReplyPlan.java",
             "neededFrom = index;",
             "neededFrom = Long.MAX_VALUE;"),
     DEAD_LETTER_IN_TWO_BATCHES(
@@ -1330,7 +1330,7 @@ enum SourceDefect implements KnownMistake {
             1,
             50,
             Set.of("DeliveryIsAtLeastOnce"),
-            "replica/Expiry.java",
+            "space/Expiry.java",
             "streamClockMs - maxAgeMs",
             "streamClockMs - maxAgeMs / 2"),
     CATCH_UP_THAT_WAITS_FOR_THE_DISK(
@@ -1350,7 +1350,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("StreamsAreLinearizable", Frames.OWN_CHECK),
-            "command/reply/MessageRange.java",
+            "request/reply/MessageRange.java",
             "final long index = tree.iterate(nextRank);",
             "final long index = tree.iterate(nextRank++); context.streams().reader().message(index, true); nextRank--;"),
     TRANSACTION_THAT_WAITS_FOR_THE_DISK(
@@ -1360,7 +1360,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("OnlyReadersWait"),
-            "command/transaction/TransactionRun.java",
+            "transaction/TransactionRun.java",
             "context.diskWait().cancel();",
             "if (batch.isOpen()) { return Outcome.AFTER_DISK_READ; }"),
     DRY_RUN_THAT_IS_APPENDED(
@@ -1370,7 +1370,7 @@ enum SourceDefect implements KnownMistake {
             1,
             30,
             Set.of("TransactionsAreAtomic"),
-            "command/transaction/TransactionRun.java",
+            "transaction/TransactionRun.java",
             "outcome : writeNodes();",
             "outcome : isDryRun() ? append() : writeNodes();"),
 

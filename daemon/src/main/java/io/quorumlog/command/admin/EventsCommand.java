@@ -1,14 +1,14 @@
 package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ActiveCommand;
-import io.quorumlog.command.Admin;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.ReadOptions;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.Admin;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.ReadOptions;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
 import io.quorumlog.status.RecentEvents;
 import java.util.List;
 

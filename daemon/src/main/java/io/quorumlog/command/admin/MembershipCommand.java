@@ -4,13 +4,13 @@ import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
 import io.quorumlog.codec.text.Addresses;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
 import io.quorumlog.membership.ChangeRequest;
 import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Result;
 import java.nio.charset.StandardCharsets;
 
 /**

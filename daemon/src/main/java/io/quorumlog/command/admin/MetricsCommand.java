@@ -1,10 +1,10 @@
 package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ActiveCommand;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.Result;
 import io.quorumlog.status.PendingText;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.Result;
 import io.quorumlog.command.compat.HelloCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
 import io.quorumlog.status.NodeStatus;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.Admin;
-import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.compat.HelloCommand;
+import io.quorumlog.connection.Admin;
+import io.quorumlog.connection.CommandContext;
 import io.quorumlog.raft.RoleKind;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;

@@ -2,12 +2,12 @@ package io.quorumlog.command.admin;
 
 import io.quorumlog.codec.record.MembersEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ActiveCommand;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Consensus;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Result;
 
 /** TRANSFER. It does not answer while the target may still take over, because an error promises that the leader stays. */
 public final class TransferCommand implements ActiveCommand {

@@ -1,10 +1,10 @@
 package io.quorumlog.command.compat;
 
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Result;
 import java.util.List;
 import java.util.function.Predicate;
 

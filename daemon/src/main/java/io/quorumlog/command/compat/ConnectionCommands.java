@@ -2,10 +2,10 @@ package io.quorumlog.command.compat;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

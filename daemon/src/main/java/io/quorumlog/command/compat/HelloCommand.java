@@ -3,11 +3,11 @@ package io.quorumlog.command.compat;
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.command.Permission;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
 import org.jspecify.annotations.Nullable;
 
 /** HELLO selects the RESP version and describes the node. The reply has Redis' form, because some libraries depend on it. */

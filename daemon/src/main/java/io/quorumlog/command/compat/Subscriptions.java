@@ -2,10 +2,11 @@ package io.quorumlog.command.compat;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Consensus;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.request.GlobPattern;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
 import io.quorumlog.status.Endpoint;
 import io.quorumlog.status.NodeStatus;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-/** Forwarding on a client's own node, the origin. Start with {@link io.quorumlog.command.forward.Forwarder}. */
+/** Forwarding on a client's own node, the origin. Start with {@link io.quorumlog.forward.Forwarder}. */
 @NullMarked
 package io.quorumlog.command.forward;
 

@@ -2,16 +2,16 @@ package io.quorumlog.command.log;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.Await;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Completion;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Route;
-import io.quorumlog.command.reply.IndexReply;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.reply.IndexReply;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Await;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
 
 /** APPEND, APPENDIF and LAST. They allocate only for an error. */
 public final class AppendCommands {

@@ -6,11 +6,11 @@ import io.quorumlog.codec.record.LogRecord;
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.record.RecordKind;
 import io.quorumlog.codec.server.ReplyWriter;
-import io.quorumlog.command.LogView;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.connection.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyOutput;
 
 /**
  * The position of one client in the log, for READ and TAIL. It counts what a READ may return, and writes entries while the

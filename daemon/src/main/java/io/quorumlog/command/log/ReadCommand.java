@@ -2,20 +2,20 @@ package io.quorumlog.command.log;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ActiveCommand;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Consensus;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.LogView;
-import io.quorumlog.command.ReadOptions;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.ReplyOutput;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Route;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.connection.LogView;
 import io.quorumlog.log.DiskWait;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.ReadOptions;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
 
 /**
  * READ and TAIL, from the request to the last entry. Either may wait for a commit or for the client to read, and writes as

@@ -1,18 +1,18 @@
 package io.quorumlog.command.log;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.LogView;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Route;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.LogView;
 import io.quorumlog.log.EntryCursor;
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 

@@ -1,6 +1,6 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.Replies;
+import io.quorumlog.request.Replies;
 import io.quorumlog.stream.group.Groups;
 import io.quorumlog.stream.group.PendingCursor;
 import org.agrona.concurrent.UnsafeBuffer;

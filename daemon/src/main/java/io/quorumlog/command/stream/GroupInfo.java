@@ -1,10 +1,10 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.reply.ConsumerRows;
-import io.quorumlog.command.reply.GroupLag;
-import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.reply.ConsumerRows;
+import io.quorumlog.request.reply.GroupLag;
+import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.ConsumerList;
 import io.quorumlog.stream.group.GroupRow;

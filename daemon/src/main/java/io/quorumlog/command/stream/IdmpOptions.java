@@ -3,9 +3,9 @@ package io.quorumlog.command.stream;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.Keyword;
 import io.quorumlog.raft.Invariant;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Keyword;
 import io.quorumlog.stream.IdmpRows;
 import java.security.DigestException;
 import java.security.MessageDigest;

@@ -2,16 +2,16 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.LogView;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.RequestLimits;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.LogView;
+import io.quorumlog.connection.reply.BlockingRead;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.RequestLimits;
+import io.quorumlog.request.Result;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.CommandError;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.RequestLimits;
-import io.quorumlog.command.reply.BlockingRead;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.reply.BlockingRead;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.RequestLimits;
 import io.quorumlog.status.LevelMessages;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;

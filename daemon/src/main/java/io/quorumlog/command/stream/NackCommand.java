@@ -1,13 +1,13 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.CommandError;
 import io.quorumlog.command.DiskUse;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Result;
 import io.quorumlog.stream.DeadLetter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.GroupWriter;

@@ -2,11 +2,11 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.record.MessageEntry;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.CommandError;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Result;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Result;
 import io.quorumlog.stream.DeadLetter;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.group.Groups;

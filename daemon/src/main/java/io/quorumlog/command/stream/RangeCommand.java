@@ -2,16 +2,16 @@ package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.Keyword;
-import io.quorumlog.command.Replies;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Value;
-import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Value;
+import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Streams;
 import io.quorumlog.stream.index.StreamId;
 

@@ -1,12 +1,12 @@
 package io.quorumlog.command.stream;
 
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.reply.BlockingRead;
-import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.reply.BlockingRead;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.index.StreamId;
 import io.quorumlog.stream.index.StreamTree;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.quorumlog.command.stream;
 
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.CommandContext;
-import io.quorumlog.command.CommandError;
-import io.quorumlog.command.Errors;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.ReplyPlan;
-import io.quorumlog.command.RequestPart;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.reply.MessageList;
-import io.quorumlog.command.reply.MessageRange;
+import io.quorumlog.connection.CommandContext;
 import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.RequestPart;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.reply.MessageList;
+import io.quorumlog.request.reply.MessageRange;
 import io.quorumlog.stream.Redelivery;
 import io.quorumlog.stream.StreamOperations;
 import io.quorumlog.stream.group.ConsumerRow;

@@ -2,16 +2,17 @@ package io.quorumlog.command.writer;
 
 import io.quorumlog.codec.command.Command;
 import io.quorumlog.codec.server.Request;
-import io.quorumlog.command.ArgumentCursor;
-import io.quorumlog.command.Await;
-import io.quorumlog.command.CommandContext;
 import io.quorumlog.command.DiskUse;
-import io.quorumlog.command.Handler;
-import io.quorumlog.command.LogView;
-import io.quorumlog.command.Outcome;
-import io.quorumlog.command.Result;
-import io.quorumlog.command.Transaction;
-import io.quorumlog.command.reply.IndexReply;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.LogView;
+import io.quorumlog.connection.WriterChecks;
+import io.quorumlog.connection.reply.IndexReply;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.Await;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Result;
+import io.quorumlog.transaction.Transaction;
 
 /** APPENDONCE and APPENDIFONCE. They allocate only for an error. */
 public final class AppendOnceCommands implements Handler {

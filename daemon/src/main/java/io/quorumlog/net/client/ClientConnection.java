@@ -1,7 +1,6 @@
 package io.quorumlog.net.client;
 
 import io.quorumlog.auth.ClientInfo;
-import io.quorumlog.command.ReplyOutput;
 import io.quorumlog.net.io.BufferPool;
 import io.quorumlog.net.io.Chunk;
 import io.quorumlog.net.io.Connection;
@@ -10,6 +9,7 @@ import io.quorumlog.net.io.OutputBuffer;
 import io.quorumlog.net.io.PendingWrites;
 import io.quorumlog.net.io.Sockets;
 import io.quorumlog.net.io.Transport;
+import io.quorumlog.request.ReplyOutput;
 import io.quorumlog.session.ClientSession;
 import io.quorumlog.session.Sessions;
 import io.quorumlog.tls.CertificateNames;

@@ -2,7 +2,7 @@ package io.quorumlog.net.io;
 
 import io.quorumlog.codec.peer.Handshake;
 import io.quorumlog.codec.record.MembersEntry;
-import io.quorumlog.command.ReplyOutput;
+import io.quorumlog.request.ReplyOutput;
 import java.util.concurrent.TimeUnit;
 
 /** All network limits and timeouts, each with its rationale. The static initializer checks their relationships. */

@@ -1,7 +1,7 @@
 package io.quorumlog.node.config;
 
 import io.quorumlog.auth.AccessPolicy;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.raft.Membership;
 import io.quorumlog.replica.ReplicaConfig;

@@ -3,7 +3,7 @@ package io.quorumlog.node.config;
 import io.quorumlog.auth.AccessPolicy;
 import io.quorumlog.codec.record.Level;
 import io.quorumlog.codec.record.LogRecord;
-import io.quorumlog.command.ForwardMode;
+import io.quorumlog.connection.ForwardMode;
 import io.quorumlog.net.io.TlsMode;
 import io.quorumlog.replica.ReplicaConfig;
 import io.quorumlog.state.Compaction;

@@ -1,0 +1,78 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.membership.ChangeRequest;
+import io.quorumlog.membership.ChangeResult;
+import io.quorumlog.state.Compaction;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.status.PendingText;
+import io.quorumlog.status.RecentEvents;
+import org.jspecify.annotations.Nullable;
+
+/** What the administrative commands change and report. No call blocks or fails. */
+public interface Admin {
+    /** Tries to change the members. Only for a leader. */
+    ChangeResult changeMembers(ChangeRequest request);
+
+    /**
+     * Trims all entries below an index, once the entry that says so is committed.
+     *
+     * @return index of that entry, {@link Consensus#NOT_LEADER} or {@link Consensus#NOT_NOW}
+     */
+    long trim(long firstIndex);
+
+    /**
+     * Raises the cluster's {@link io.quorumlog.codec.record.Level}, once the entry that says so is committed.
+     *
+     * @return index of that entry, {@link Consensus#NOT_LEADER} or {@link Consensus#NOT_NOW}
+     */
+    long raiseLevel(int level);
+
+    /** Like {@link #raiseLevel}, for the compaction mode. */
+    long setCompaction(Compaction mode);
+
+    /** Makes compaction keep the entries from an index on for a backup. Returns false if Raft accepts nothing now. */
+    boolean recordBackup(long index, boolean isDone);
+
+    /**
+     * Timestamp of the first client entry there is; {@link NodeStatus#UNKNOWN} if there is none, or it can't be read. May
+     * look into an old file, but only once for each first index.
+     */
+    long firstTimestampMs();
+
+    /**
+     * Starts a leadership transfer.
+     *
+     * @return null if it has started, or else the reason
+     */
+    @Nullable
+    String transferTo(int member);
+
+    /**
+     * Whether the target of this node's transfer may still take over. False once this node has stopped leading.
+     */
+    boolean isTransferring();
+
+    /** What EVENTS shows. */
+    RecentEvents events();
+
+    /** What STATUS and MEMBERS show. */
+    NodeStatus status();
+
+    /** Begins to write what METRICS shows, on another thread. */
+    PendingText metrics();
+
+    /**
+     * Logs an administrative command.
+     *
+     * @param command with its argument
+     * @param user null for an anonymous client
+     * @param address of the client
+     */
+    default void onAudit(final String command, final @Nullable String user, final String address) {}
+
+    /** Logs a client's mistake that it may not notice. The lines are rate-limited. */
+    default void onClientWarning(final String text) {}
+
+    /** A command has deleted something whose disk space may soon come back. */
+    default void onSpaceReleased() {}
+}

@@ -1,0 +1,143 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Route;
+import io.quorumlog.status.LevelMessages;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from a command's row whether a request can run on this node now. Each method returns null if it can. Otherwise the
+ * request is answered, or must wait.
+ */
+public final class Admission {
+
+    private Admission() {}
+
+    public static @Nullable Outcome check(final Command command, final Route route, final CommandContext context) {
+        return switch (route) {
+            case LOCAL -> null;
+            case FRESH_READ -> freshRead(command, context);
+            case LEADER -> leader(command, command.level(), context);
+        };
+    }
+
+    private static @Nullable Outcome freshRead(final Command command, final CommandContext context) {
+        final Outcome turn = context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        if (!context.isFresh()) {
+            context.request().isStreamRead = command.is(CommandFlag.AS_IN_REDIS);
+            return awaitFresh(context);
+        }
+        context.noteReadIndex();
+        context.request().onLeaderReached();
+        return context.consensus().level() < command.level()
+                ? levelTooLow(command, command.level(), context)
+                : resources(command, command.level(), context);
+    }
+
+    private static Outcome awaitFresh(final CommandContext context) {
+        final Consensus consensus = context.consensus();
+        final RequestState request = context.request();
+        if (request.freshRead == 0) {
+            request.freshRead = consensus.requestFreshRead();
+            request.ownsFreshRead = true;
+            request.readIndex = 0;
+            request.freshUpTo = request.arrived;
+            request.freshStartNs = consensus.nowNs();
+        }
+        if (request.freshRead != Consensus.NOT_LEADER && consensus.nowNs() < context.freshDeadlineNs()) {
+            return Outcome.AFTER_FRESH_READ;
+        }
+        if (request.freshRead != Consensus.NOT_LEADER) {
+            context.onWaitExpired();
+            if (request.quitsWithoutLeader) {
+                context.quit();
+                return Outcome.TAKEN;
+            }
+        }
+        return consensus.isLeader() ? context.fail(Errors.UNCONFIRMED_LEADER) : context.redirect();
+    }
+
+    /** Admits a request that needs the leader and a feature level. That of a transaction depends on its commands. */
+    public static @Nullable Outcome leader(final Command command, final int level, final CommandContext context) {
+        final Consensus consensus = context.consensus();
+        final RequestState request = context.request();
+        if (!consensus.isLeader() || consensus.term() != request.term) {
+            if (request.changedParts() > 0) {
+                return context.fail(Errors.UNCERTAIN);
+            }
+            request.restart(); // Earlier parts may have found nothing because of entries that were replaced since.
+            request.term = consensus.term();
+        }
+        if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        if (context.proposer().staged().isOpen()) {
+            return Outcome.POLL;
+        }
+        if (!consensus.isLeader()) {
+            if (command.is(CommandFlag.BLOCKS_IN_ELECTION)
+                    && context.isLibrary()
+                    && consensus.reachableLeaderId() == 0) {
+                return null;
+            }
+            if (consensus.leaderId() == 0 && consensus.nowNs() < request.retriesEndNs) {
+                return Outcome.POLL; // The request may have caused a transfer, whose winner will be known soon.
+            }
+            if (command == Command.TRANSFER || consensus.nowNs() < request.retriesEndNs) {
+                return context.fail(context.node().notLeader()); // Unlike a redirect, this keeps a library connected.
+            }
+            return level >= Level.STREAMS ? context.redirectAfterElection() : context.redirect();
+        }
+        // A membership change waits for the commit of its level by itself.
+        final boolean isLevelTooLow = (level == Level.MEMBERSHIP ? consensus.nextLevel() : consensus.level()) < level;
+        if ((isLevelTooLow || command.is(CommandFlag.CONTROL)) && !consensus.knowsWhatIsCommitted()) {
+            return Outcome.AFTER_FIRST_COMMIT;
+        }
+        return isLevelTooLow ? levelTooLow(command, level, context) : resources(command, level, context);
+    }
+
+    /** Writers and streams need the table. MULTI stands for a transaction's appends, which may have no writer. */
+    private static @Nullable Outcome resources(final Command command, final int level, final CommandContext context) {
+        if (level == Level.WRITERS
+                && command != Command.MULTI
+                && !context.writers().isReady()) {
+            return Outcome.POLL;
+        }
+        if ((level >= Level.STREAMS && !context.streams().isReady()) || awaitsRoom(command, context)) {
+            return Outcome.POLL;
+        }
+        final String diskError = diskError(command, context);
+        if (diskError != null) {
+            return context.fail(diskError);
+        }
+        return command.is(CommandFlag.SEARCHES) && !context.streams().work().mayStart() ? Outcome.YIELD : null;
+    }
+
+    /** Whether the command needs space in the table or on a disk that may soon be freed. */
+    public static boolean awaitsRoom(final Command command, final CommandContext context) {
+        return context.consensus().awaitsDisk(DiskUse.of(command), context.arrivedNs())
+                || (command.is(CommandFlag.GROWS_GROUP)
+                        && context.streams().awaitsPruning()
+                        && diskError(command, context) == null);
+    }
+
+    /** A request that may repeat an earlier one must still get that one's result, so its handler asks the disk itself. */
+    public static @Nullable String diskError(final Command command, final CommandContext context) {
+        final boolean mayRepeat =
+                command == Command.XADD || command.level() == Level.WRITERS || command == Command.MULTI;
+        final String error = mayRepeat ? null : context.consensus().diskError(DiskUse.of(command), 0);
+        return error != null && command.is(CommandFlag.AS_IN_REDIS) ? Errors.asRedisOom(error) : error;
+    }
+
+    private static Outcome levelTooLow(final Command command, final int level, final CommandContext context) {
+        return context.fail(LevelMessages.tooLow(context.admin().status(), command.name(), level));
+    }
+}

@@ -1,0 +1,19 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.request.Errors;
+
+/** Writes the reply to a pending request, once {@link PendingReplies} has decided it. The request's values are in its slot. */
+@FunctionalInterface
+public interface Completion {
+    void succeed(PendingReplies slot, CommandContext context);
+
+    /** The error if it is unknown whether the request's entry is committed. */
+    default String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+        return Errors.UNCERTAIN;
+    }
+
+    /** The request has failed. Returns whether the client is to be told, as opposed to disconnected. */
+    default boolean onFailure(final PendingReplies slot, final CommandContext context) {
+        return true;
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.raft.RoleKind;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** This member's part in Raft, as commands see it: who leads, appending, and confirming reads. No call blocks or fails. */
+public interface Consensus {
+    /** This node does not lead. */
+    long NOT_LEADER = -1;
+
+    /** Not now (a leadership transfer is in progress, or the log is preparing a file): keep the request and try again. */
+    long NOT_NOW = -2;
+
+    /**
+     * Appends a client's entry if this node leads.
+     *
+     * @return its index, {@link #NOT_LEADER} or {@link #NOT_NOW}
+     */
+    long append(DirectBuffer payload, int offset, int length);
+
+    /** Whether such a write should wait, because a disk is too full for it and space may soon be freed. */
+    boolean awaitsDisk(DiskUse use, long arrivedNs);
+
+    /** The error if the disks have no room for such a write, with this many bytes beyond the usual; otherwise null. */
+    @Nullable
+    String diskError(DiskUse use, int bytes);
+
+    /** Why this leader can't replicate an atomic batch that exceeds one frame; null if it can. */
+    @Nullable
+    String largeBatchObstacle();
+
+    /** False while this node leads and answers {@link #NOT_NOW}; true otherwise. */
+    boolean acceptsAppends();
+
+    /**
+     * Whether this node leads and knows all that is committed. A new leader does once an entry of its term is. Before
+     * that, it accepts no control entries.
+     */
+    boolean knowsWhatIsCommitted();
+
+    /** The cluster's {@link io.quorumlog.codec.record.Level}. */
+    int level();
+
+    /** The level once all entries in this node's log are committed. */
+    int nextLevel();
+
+    long term();
+
+    RoleKind role();
+
+    /** Id of the leader of the current term; 0 while none is known. */
+    int leaderId();
+
+    /**
+     * Id of the leader, if clients can be sent to it: this node, or a member with which it is connected. 0 otherwise.
+     * By contrast, {@link #leaderId} still names a leader that has just died.
+     */
+    int reachableLeaderId();
+
+    /**
+     * Which members are connected with this node, itself among them: a bit each, in the order of
+     * {@link NodeStatus#members}.
+     */
+    long connectedMembers();
+
+    /**
+     * On a leader, the number of connected voters apart from itself that have reported to store the log up to an index.
+     *
+     * @param mustBeFlushed whether members with {@code durability=page-cache} are left out
+     */
+    int followersWith(long index, boolean mustBeFlushed);
+
+    /** The index up to which this node's log is flushed; negative with {@code durability=page-cache}. */
+    long flushedIndex();
+
+    /** Changes whenever the members, their addresses or their right to vote may have changed. */
+    int membersVersion();
+
+    /** Where clients reach a member, {@code host:port}; null if it is no member. */
+    @Nullable
+    String clientAddress(int member);
+
+    default boolean isLeader() {
+        return role() == RoleKind.LEADER;
+    }
+
+    /**
+     * Begins to confirm that this node still leads (ReadIndex, thesis 6.4).
+     *
+     * @return a number that {@link #confirmedRead()} reaches when a majority has confirmed the leadership after this
+     *     call, and an entry of this term is committed; it has no meaning in a later term. {@link #NOT_LEADER} if this
+     *     node does not lead.
+     */
+    long requestRead();
+
+    /** All reads of the current term up to this number are confirmed; 0 before the first. */
+    long confirmedRead();
+
+    /**
+     * Begins a linearizable read, on any member.
+     *
+     * @return a positive number that {@link #freshRead()} reaches when this node has all entries that were committed before
+     *     this call; {@link #NOT_LEADER} if the leader's version can't tell it
+     */
+    long requestFreshRead();
+
+    long freshRead();
+
+    /** The newest fresh read for which the leader has named its commit index. This node may not have reached that yet. */
+    long answeredFreshRead();
+
+    /** That commit index. */
+    long answeredReadIndex();
+
+    /** The index up to which this node has stored its log, as it reports to the leader. */
+    long durableIndex();
+
+    int memberId();
+
+    /** The monotonic clock of this event-loop iteration, in nanoseconds. */
+    long nowNs();
+
+    /**
+     * How long after the loss of leadership an undecided append is answered UNCERTAIN. By then an election should have
+     * brought a leader.
+     */
+    long uncertainAfterNs();
+
+    long electionTimeoutNs();
+}

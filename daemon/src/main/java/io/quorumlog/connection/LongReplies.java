@@ -1,0 +1,63 @@
+package io.quorumlog.connection;
+
+import java.util.ArrayDeque;
+
+/** The replies of a connection's pending requests that are larger than a slot, and are written as the client accepts them. */
+public final class LongReplies {
+    /** A connection whose replies hold this much starts no further request. */
+    private static final int PIPELINED_BYTES = 256 * 1024;
+    /** Accounts for the heap that {@link ReadMemory} allows each reply. */
+    private static final int SLOTS_PER_REPLY = 128;
+
+    private record Queued(ActiveCommand reply, int bytes) {}
+
+    private final ArrayDeque<Queued> queue = new ArrayDeque<>(1);
+    private final ReplySlots slots;
+    private long bytes;
+
+    LongReplies(final ReplySlots slots) {
+        this.slots = slots;
+    }
+
+    void add(final ActiveCommand reply, final int heapBytes) {
+        queue.add(new Queued(reply, heapBytes));
+        bytes += heapBytes;
+        slots.take(SLOTS_PER_REPLY);
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    boolean isFull() {
+        return bytes >= PIPELINED_BYTES || slots.isScarce();
+    }
+
+    /** The oldest, which must exist. */
+    public ActiveCommand first() {
+        return queue.getFirst().reply();
+    }
+
+    /** Continues the oldest, if its request is decided. Returns whether the next reply may follow. */
+    boolean write() {
+        final ActiveCommand reply = first();
+        reply.resume();
+        if (reply.isOver()) {
+            bytes -= queue.remove().bytes();
+            slots.release(SLOTS_PER_REPLY);
+        }
+        return !reply.isMidReply() && !reply.isBroken();
+    }
+
+    public long pinnedIndex() {
+        return queue.stream()
+                .mapToLong(each -> each.reply().pinnedIndex())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    void close() {
+        queue.forEach(each -> each.reply().onClose());
+        slots.release(queue.size() * SLOTS_PER_REPLY);
+    }
+}

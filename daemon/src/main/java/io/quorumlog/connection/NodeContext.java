@@ -1,0 +1,188 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.RequestLimits;
+import io.quorumlog.request.Result;
+import io.quorumlog.status.Traffic;
+import io.quorumlog.stream.index.RequestCache;
+import io.quorumlog.transaction.TransactionMemory;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What the commands of all connections share. One thread. */
+public final class NodeContext {
+    /** Election timeouts for which a node that forwards lets a stream command wait for a leader. */
+    public static final int FAILOVER_TIMEOUTS = 10;
+
+    public final BackupPin backupPin = new BackupPin();
+
+    /** The setting {@code read-only}. */
+    public boolean isReadOnly;
+
+    private final Ports ports;
+    private final DiskReads reads;
+    private final RequestCache.Memory requestCaches;
+    private final long transferTimeoutNs;
+    private final LostTerms lostTerms = new LostTerms();
+    private final Result result = new Result();
+    private final ArgumentCursor arguments = new ArgumentCursor();
+    private final Traffic traffic = new Traffic();
+    private final ReplySlots slots = new ReplySlots(ReplySlots.MAX_SLOTS);
+    private final LogRecord view = new LogRecord();
+
+    private final ReadMemory readMemory;
+    // Watches and open transactions have no time limit, so they must not use what more important requests need.
+    private final ReadMemory watchMemory = new ReadMemory(RequestLimits.SMALL.readBytes());
+    private final TransactionMemory writersMemory;
+    private final TransactionMemory readersMemory = new TransactionMemory(TransactionMemory.READERS_BYTES);
+    private final BlockedReaders blockedReaders;
+    private final RequestLimits limits;
+    private final Map<Long, CommandContext> connections = new LinkedHashMap<>();
+    private @Nullable String lastLeaderAddress;
+    private ForwardMode forwardMode = ForwardMode.OFF;
+    private long iterationNs;
+    private long stallEndNs = Long.MIN_VALUE;
+    /** No slow transaction starts before this, so that other clients get their turn between two. */
+    public long nextSlowTransactionNs = Long.MIN_VALUE;
+
+    public NodeContext(final Ports ports, final long transferTimeoutNs, final RequestLimits limits) {
+        this.limits = limits;
+        requestCaches = new RequestCache.Memory(limits.requestCacheBytes());
+        readMemory = new ReadMemory(limits.readBytes());
+        writersMemory = new TransactionMemory(limits.queuedBytes());
+        this.ports = ports;
+        reads = ports.log().reads();
+        iterationNs = ports.consensus().nowNs();
+        this.transferTimeoutNs = transferTimeoutNs;
+        blockedReaders = new BlockedReaders(ports);
+    }
+
+    public RequestCache newRequestCache() {
+        return new RequestCache(requestCaches);
+    }
+
+    public DiskReads reads() {
+        return reads;
+    }
+
+    public Ports ports() {
+        return ports;
+    }
+
+    public void setForwardMode(final ForwardMode mode) {
+        forwardMode = mode;
+    }
+
+    public ForwardMode forwardMode() {
+        return forwardMode;
+    }
+
+    /** Whether this node forwards stream commands, and repeats them after a failover. */
+    public boolean forwards() {
+        return forwardMode != ForwardMode.OFF && ports.consensus().level() >= Level.VERSION_0_4;
+    }
+
+    /** What ROLE, HELLO and INFO say. */
+    public boolean isMaster() {
+        return ports.consensus().isLeader() || (forwardMode == ForwardMode.AS_MASTER && forwards());
+    }
+
+    public void onIteration() {
+        final long nowNs = ports.consensus().nowNs();
+        stallEndNs = nowNs - iterationNs > ports.consensus().uncertainAfterNs() ? nowNs : stallEndNs;
+        iterationNs = nowNs;
+    }
+
+    /** When a wait for a leader ends. A pause of this process starts it again, because it says nothing about the others. */
+    public long failoverDeadlineNs(final long startNs) {
+        return Math.max(startNs, stallEndNs)
+                + FAILOVER_TIMEOUTS * ports.consensus().electionTimeoutNs();
+    }
+
+    /** The error that sends a client to the leader. Nothing was appended, so the request may be repeated. */
+    public String notLeader() {
+        if (ports.consensus().isLeader()) {
+            // NOTLEADER would be untrue, and would send the client away from the right node.
+            return "NOLEADER this node lost and regained leadership; nothing was appended, so try again";
+        }
+        final int leaderId = ports.consensus().leaderId();
+        final String address = leaderId == 0 ? null : ports.consensus().clientAddress(leaderId);
+        return address == null
+                ? "NOLEADER no leader is currently known; try again shortly"
+                : "NOTLEADER " + leaderId + " " + address;
+    }
+
+    /** Returns the one result that all requests use, cleared. */
+    public Result newResult() {
+        return result.clear();
+    }
+
+    /** Returns the one cursor that all requests use, at an argument. */
+    public ArgumentCursor arguments(final Request request, final int position) {
+        return arguments.wrap(request, position);
+    }
+
+    /** How long a leadership transfer waits for its outcome when this node is cut off. */
+    public long transferTimeoutNs() {
+        return transferTimeoutNs;
+    }
+
+    public RequestLimits limits() {
+        return limits;
+    }
+
+    /** All open connections by their ID, oldest first. */
+    public Map<Long, CommandContext> connections() {
+        return connections;
+    }
+
+    public LostTerms lostTerms() {
+        return lostTerms;
+    }
+
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    public ReplySlots slots() {
+        return slots;
+    }
+
+    public BlockedReaders blockedReaders() {
+        return blockedReaders;
+    }
+
+    public ReadMemory readMemory() {
+        return readMemory;
+    }
+
+    public ReadMemory watchMemory() {
+        return watchMemory;
+    }
+
+    public TransactionMemory transactionMemory(final boolean mayAppend) {
+        return mayAppend ? writersMemory : readersMemory;
+    }
+
+    /** A flyweight for reading entries, valid during one call. */
+    public LogRecord view() {
+        return view;
+    }
+
+    /** The client address of the current leader, or of the last one during an election; null if none was ever known. */
+    public @Nullable String lastLeaderAddress() {
+        return lastLeaderAddress;
+    }
+
+    /** Notes the current leader; 0 if there is none. Its address is kept, because the member may be removed. */
+    public void onLeader(final int leaderId) {
+        if (leaderId != 0) {
+            lastLeaderAddress = ports.consensus().clientAddress(leaderId);
+        }
+    }
+}

@@ -1,0 +1,9 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.stream.Streams;
+import io.quorumlog.table.Proposer;
+import io.quorumlog.writer.Writers;
+
+/** All that commands can ask of their node. One thread. */
+public record Ports(
+        Consensus consensus, LogView log, Admin admin, Proposer proposer, Writers writers, Streams streams) {}

@@ -1,0 +1,39 @@
+package io.quorumlog.connection;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.log.format.DiskReads;
+import io.quorumlog.log.format.ReadPending;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Result;
+
+/** Runs the steps of a command that read the log, so that only its request waits for the disk. */
+public final class Prefetch {
+    private Prefetch() {}
+
+    /** Returns {@link Outcome#TAKEN} if the handler can apply the request now. */
+    public static Outcome run(final Handler handler, final Request request, final CommandContext context) {
+        final DiskReads reads = context.node().reads();
+        context.diskWait().cancel();
+        final boolean wasDeferring = reads.beginStep();
+        try {
+            return handler.prefetch(request, context) ? Outcome.TAKEN : Outcome.YIELD;
+        } catch (ReadPending e) {
+            context.diskWait().onPending();
+            return Outcome.AFTER_DISK_READ;
+        } finally {
+            reads.defer(wasDeferring);
+        }
+    }
+
+    /** A poll that has changed something must catch {@link ReadPending} itself. */
+    public static Result poll(final Result.Blocking command, final Result result, final CommandContext context) {
+        if (!context.diskWait().run(() -> command.poll(result))) {
+            return result.outcome(Outcome.AFTER_DISK_READ);
+        }
+        if (result.outcome() == Outcome.AFTER_DISK_READ) {
+            context.diskWait().onPending();
+        }
+        return result;
+    }
+}

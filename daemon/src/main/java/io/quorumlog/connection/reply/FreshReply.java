@@ -1,0 +1,112 @@
+package io.quorumlog.connection.reply;
+
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reply to a linearizable read, on any member. It is planned from the table, which includes uncommitted entries, and is
+ * sent once the log's end at that moment is committed. So it shows a state that was current during the request.
+ */
+class FreshReply extends PlannedReply {
+    static final String NO_MEMORY =
+            Errors.REDIS_OOM + "too many reads of many streams are in progress; try again, or name fewer streams";
+
+    private long planIndex;
+    private long planTerm;
+
+    /** {@link #NEVER} unless it waits for a commit. */
+    private long plannedNs = NEVER;
+
+    private BlockingRead.@Nullable Attempts repetition;
+
+    FreshReply(final CommandContext context) {
+        super(context);
+    }
+
+    /** @param again runs the request again if its plan is replaced; null to answer with an error then */
+    Outcome send(final ReplyPlan plan, final BlockingRead.@Nullable Attempts again) {
+        context.node().traffic().countRead();
+        repetition = again;
+        adopt(plan, again == null ? 0 : again.bytes());
+        resume();
+        return context.continueWith(this);
+    }
+
+    /** Takes a plan that was made in this call, and memory for it and {@code otherBytes}. */
+    void adopt(final ReplyPlan plan, final int otherBytes) {
+        if (!hold(plan.bytes() + otherBytes)) {
+            fail(NO_MEMORY);
+            return;
+        }
+        setPlan(plan);
+        planIndex = log.lastIndex();
+        planTerm = log.termAt(planIndex);
+        plannedNs = consensus.nowNs();
+    }
+
+    @Override
+    public void resume() {
+        while (awaitsCommit() && (isPlanLost() || isPlanCommitted())) {
+            plannedNs = NEVER;
+            onDecided(!isPlanLost());
+        }
+        if (awaitsCommit() && consensus.nowNs() >= giveUpNs()) {
+            context.onWaitExpired();
+            giveUp();
+        }
+        super.resume();
+    }
+
+    /** The entries that the plan rests on are committed, or else replaced. */
+    void onDecided(final boolean isCommitted) {
+        if (isCommitted) {
+            startWriting();
+        } else if (repetition != null && !context.output().isOverfull()) {
+            cancel();
+            repetition.block(context);
+        } else {
+            giveUp();
+        }
+    }
+
+    private long giveUpNs() {
+        return plannedNs == NEVER ? NEVER : context.failoverDeadlineNs(plannedNs);
+    }
+
+    boolean awaitsCommit() {
+        return isWaiting() && plannedNs != NEVER;
+    }
+
+    boolean isPlanCommitted() {
+        return log.commitIndex() >= planIndex;
+    }
+
+    private boolean isPlanLost() {
+        return planIndex < log.baseIndex()
+                || planIndex > log.lastIndex()
+                || log.termAt(planIndex) != planTerm
+                || areMessagesLost();
+    }
+
+    void giveUp() {
+        fail(consensus.isLeader() ? Errors.UNCONFIRMED_LEADER : context.node().notLeader());
+    }
+
+    void fail(final String error) {
+        context.replies().error(error);
+        cancel();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return Math.min(super.deadlineNs(), giveUpNs());
+    }
+
+    @Override
+    public boolean outlivesLeadership() {
+        return true;
+    }
+}

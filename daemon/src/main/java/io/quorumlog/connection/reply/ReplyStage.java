@@ -1,0 +1,173 @@
+package io.quorumlog.connection.reply;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.connection.RemoteClient;
+import io.quorumlog.connection.RequestState;
+import io.quorumlog.request.Await;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.RequestPart;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
+import io.quorumlog.request.reply.MessageRange;
+import java.util.Objects;
+
+/** Takes a handler's result: ends its batch, and decides what its reply waits for. */
+public final class ReplyStage {
+    private ReplyStage() {}
+
+    public static Outcome send(
+            final Command command, final Route route, final Result result, final CommandContext context) {
+        final Object value = result.value();
+        if (result.outcome() == Outcome.YIELD && result.changes() > 0) {
+            final RequestState parts = context.request();
+            context.onPart(
+                    new RequestPart(parts.position(), parts.total(), MessageRange.LOWEST, new ReplyPlan(context)));
+        }
+        final boolean isSent = result.outcome() == Outcome.TAKEN
+                && value != null
+                && !(value instanceof Result.Blocking)
+                && sendToOrigin(result, context);
+        endBatch(command, result, context);
+        if (result.outcome() != Outcome.TAKEN || value == null) {
+            return result.outcome();
+        }
+        if (result.audit() != null) {
+            context.audit(result.audit());
+        }
+        if (isSent) {
+            return Outcome.TAKEN;
+        }
+        if (route == Route.LEADER && result.await() != Await.NOTHING && value instanceof Completion completion) {
+            context.pending()
+                    .add(completion, await(result, context), result.earlierIndex(), result.first(), result.second());
+            if (result.await() == Await.EARLIER_ENTRY) {
+                context.pending().answer(context); // If that entry is committed already, no commit wakes the session.
+            }
+            return Outcome.TAKEN;
+        }
+        return sendOther(route, value, result, context);
+    }
+
+    /** Returns false if the client is this node's own. */
+    static boolean sendToOrigin(final Result result, final CommandContext context) {
+        final RemoteClient remote = context.remote();
+        if (remote != null) {
+            remote.reply(result);
+        }
+        return remote != null;
+    }
+
+    private static Outcome sendOther(
+            final Route route, final Object value, final Result result, final CommandContext context) {
+        if (value instanceof Result.Blocking blocking) {
+            return blocking.block(context);
+        }
+        if (route == Route.LEADER && value instanceof ReplyPlan) {
+            return sendPlan(result, false, context);
+        }
+        // A connection holds at most one reply that is larger than its slot. Without a change, the request can run
+        // again.
+        final Outcome turn = result.changes() > 0 ? Outcome.TAKEN : context.replyTurn();
+        if (turn != Outcome.TAKEN) {
+            return turn;
+        }
+        if (route == Route.LOCAL && value instanceof ReplyPlan plan) {
+            return sendAtOnce(plan, context);
+        }
+        if (route == Route.LOCAL || result.await() == Await.NOTHING) {
+            result.writeTo(context.replies());
+            context.onRefused(value instanceof CommandError ? result.first() : 0, result.second());
+        } else if (route == Route.FRESH_READ) {
+            return new FreshReply(context).send(result.toPlan(context), null);
+        } else {
+            final Result.Reply reply =
+                    value instanceof CommandError error ? replies -> replies.error(error.text()) : (Result.Reply) value;
+            context.pending()
+                    .add(new ShortReply(reply, result.first(), result.second()), await(result, context), 0, 0, 0);
+        }
+        return Outcome.TAKEN;
+    }
+
+    private static Outcome sendAtOnce(final ReplyPlan plan, final CommandContext context) {
+        final PlannedReply reply = new PlannedReply(context);
+        if (!reply.hold(plan.bytes())) {
+            return context.fail(BlockingRead.NO_MEMORY_FOR_DELIVERY.text());
+        }
+        reply.setPlan(plan);
+        reply.startWriting();
+        reply.resume();
+        return context.continueWith(reply);
+    }
+
+    /** Gives the changes an entry. That also keeps them out of a writer's run, which amends the batch's last effect. */
+    static void endBatch(final Command command, final Result result, final CommandContext context) {
+        if (result.changes() > 0 && command.is(CommandFlag.ENDS_BATCH)) {
+            context.proposer().endBatch();
+            if (DiskUse.of(command) == DiskUse.DELETIONS && command.level() >= Level.STREAMS) {
+                context.admin().onSpaceReleased();
+            }
+        }
+    }
+
+    private static Await await(final Result result, final CommandContext context) {
+        // A kept request resumes after its committed parts, so only the last one matters.
+        final int changes = context.origin() != null
+                ? Math.min(1, result.changes())
+                : result.changes() + context.request().changedParts();
+        if (changes == 0) {
+            return Objects.requireNonNullElse(result.await(), Await.READ_BARRIER);
+        }
+        return changes == 1 && result.changes() > 0 ? Await.OWN_ENTRY : Await.LAST_OF_SEVERAL_ENTRIES;
+    }
+
+    /** A message reaches a consumer only once its delivery is committed. */
+    static Outcome sendPlan(final Result result, final boolean closesOnFailover, final CommandContext context) {
+        final PlannedReply reply = new PlannedReply(context);
+        final ReplyPlan plan = result.toPlan(context);
+        reply.setPlan(plan);
+
+        context.pending().add(new LongReply(reply, closesOnFailover), await(result, context), 0, 0, 0);
+        reply.enqueue(plan.bytes());
+        return Outcome.TAKEN;
+    }
+
+    private record ShortReply(Result.Reply reply, long writer, long seq) implements Completion {
+        @Override
+        public void succeed(final PendingReplies slot, final CommandContext context) {
+            reply.write(context.replies());
+        }
+
+        @Override
+        public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+            return Errors.UNCERTAIN_REPEAT;
+        }
+
+        @Override
+        public boolean onFailure(final PendingReplies slot, final CommandContext context) {
+            context.onRefused(writer, seq);
+            return true;
+        }
+    }
+
+    private record LongReply(PlannedReply reply, boolean closesOnFailover) implements Completion {
+        @Override
+        public void succeed(final PendingReplies slot, final CommandContext context) {
+            reply.startWriting();
+        }
+
+        @Override
+        public boolean onFailure(final PendingReplies slot, final CommandContext context) {
+            reply.end(closesOnFailover ? PlannedReply.State.BROKEN : PlannedReply.State.OVER);
+            return !closesOnFailover;
+        }
+    }
+}

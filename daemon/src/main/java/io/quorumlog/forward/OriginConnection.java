@@ -1,0 +1,361 @@
+package io.quorumlog.forward;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.ActiveCommand;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.connection.LongReplies;
+import io.quorumlog.connection.NodeContext;
+import io.quorumlog.connection.Origin;
+import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.connection.reply.BlockingRead;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.RequestPart;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where one connection's stream requests run, and keeps them until they are answered. They run either all on this
+ * node, as the leader of one term, or all through the channel, so none can overtake another.
+ */
+final class OriginConnection implements Origin {
+    private static final String NO_LEADER = "NOLEADER this node has not reached a leader with a majority for "
+            + NodeContext.FAILOVER_TIMEOUTS + " election timeouts; the command did not run, so try again";
+    private static final String STOPPING =
+            "UNCERTAIN this node is shutting down before the command was decided: it may or may not take effect";
+
+    /** A script closes its sending side sooner than this after its last request, and still wants the messages. */
+    private static final long CANCELS_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    final CommandContext context;
+    final KeptRequests requests;
+    final PartHistory parts = new PartHistory();
+    /** Null until it has sent something on the newest channel. */
+    @Nullable
+    OriginSession session;
+
+    // Owned by the forwarder.
+    boolean isQueuedToSend;
+    boolean isQueuedToWake;
+    long expiryTick;
+
+    /** The number of the oldest request, from 0. */
+    long answered;
+    /** How many of the oldest requests go through the channel. */
+    int forwarded;
+    /** Of the newest request with a long reply. */
+    long arrivedNs;
+
+    int unblock = Unblock.NO;
+
+    private final Forwarder forwarder;
+    private final Consensus consensus;
+    private final PendingReplies pending;
+    /** The requests that have been consumed from the input. */
+    private int taken;
+    /** Whether the newest request is not yet consumed. */
+    private boolean hasCurrent;
+    /** In which this node has last run a request. */
+    private long term;
+
+    /** Whether the newest request with a long reply is a read with BLOCK 0. */
+    private boolean blocksForever;
+
+    /** Whether its client has left while it was waiting. */
+    private boolean isCanceled;
+
+    OriginConnection(final Forwarder forwarder, final KeptRequests.Budget budget, final CommandContext context) {
+        this.forwarder = forwarder;
+        this.context = context;
+        consensus = context.consensus();
+        pending = context.pending();
+        requests = new KeptRequests(budget);
+    }
+
+    /** Returns null if the request is to run on this node now. */
+    @Nullable
+    Outcome admit(final Command command, final Request request, final Handler handler) {
+        final boolean isLeader = consensus.isLeader();
+        final boolean isSameTerm = isLeader && consensus.term() == term;
+        if (!pending.isEmpty() && !mayPipeline(isLeader, isSameTerm)) {
+            return Outcome.AFTER_EARLIER_REPLIES;
+        }
+        if (pending.isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        final Outcome wait = hasCurrent ? null : keep(command, request, handler);
+        if (wait != null || isSameTerm) {
+            return wait;
+        }
+        context.request().restart();
+        if (isLeader && !parts.has(answered + taken)) {
+            term = consensus.term();
+            context.request().onLeaderReached();
+            return null;
+        }
+        if (command == Command.EXEC) {
+            context.transaction().end();
+        }
+        hasCurrent = false;
+        taken++;
+        pending.addForwarded();
+        forward(1);
+        // The rest of a pipeline must not wait as long again.
+        if (forwarded == 1 && consensus.nowNs() >= context.sharedDeadlineNs()) {
+            failAll(NO_LEADER);
+        } else if (context.sharedDeadlineNs() != Long.MAX_VALUE) {
+            forwarder.shortenWait(this);
+        }
+        return Outcome.TAKEN;
+    }
+
+    boolean hasCurrent() {
+        return hasCurrent;
+    }
+
+    private boolean mayPipeline(final boolean isLeader, final boolean isSameTerm) {
+        if (forwarded == 0) {
+            return taken > 0 && isSameTerm;
+        }
+        // An outdated session is replaced only when it is idle.
+        return !isLeader && !requests.lastIs(KeptRequests.LONG_REPLY) && (session == null || !session.isOutdated());
+    }
+
+    private @Nullable Outcome keep(final Command command, final Request request, final Handler handler) {
+        if (taken == 0 && context.output().isOverfull()) {
+            return Outcome.AFTER_OUTPUT_DRAINS;
+        }
+        if (command == Command.EXEC) {
+            if (!context.transaction().watched().isEmpty() && context.streams().isLoading()) {
+                return Outcome.POLL;
+            }
+            hasCurrent = requests.add(context.transaction(), context.log().commitIndex());
+        } else {
+            hasCurrent = requests.add(request, command.is(CommandFlag.LONG_REPLY) ? flags(command, handler) : 0);
+        }
+        return hasCurrent ? null : awaitMemory(command);
+    }
+
+    /** During an outage, that wait counts too. Otherwise the connections of clients that have given up would pile up. */
+    private Outcome awaitMemory(final Command command) {
+        final long deadlineNs = Math.min(context.sharedDeadlineNs(), context.failoverDeadlineNs(context.arrivedNs()));
+        if (!pending.isEmpty() || consensus.nowNs() < deadlineNs || !forwarder.isOutOfReach()) {
+            return Outcome.POLL;
+        }
+        if (command == Command.EXEC) {
+            context.transaction().end();
+        }
+        context.replies().error(NO_LEADER);
+        onGivenUp();
+        return Outcome.TAKEN;
+    }
+
+    private int flags(final Command command, final Handler handler) {
+        arrivedNs = context.arrivedNs();
+        unblock = context.mayBlock() ? Unblock.NO : Unblock.WITH_NULL;
+        final boolean blocks = !(handler instanceof BlockingRead.Attempts read) || read.untilNs(0) > 0;
+        blocksForever =
+                handler instanceof BlockingRead.Attempts attempts && attempts.untilNs(arrivedNs) == Long.MAX_VALUE;
+        isCanceled = false;
+        return KeptRequests.LONG_REPLY
+                | (blocks ? KeptRequests.BLOCKS : 0)
+                | (command == Command.XREADGROUP ? KeptRequests.GROUP_READ : 0);
+    }
+
+    @Override
+    public void onTaken() {
+        if (hasCurrent) {
+            hasCurrent = false;
+            taken++;
+            onProgress();
+        }
+    }
+
+    @Override
+    public void onProgress() {
+        if (taken > 0 && pending.isEmpty() && context.active() == null) {
+            removeOldest(); // It was answered without a slot.
+        } else if (forwarded > 0) {
+            forwarder.wantsToSend(this);
+        }
+    }
+
+    @Override
+    public void onPart(final RequestPart part) {
+        parts.add(answered + taken - (hasCurrent ? 0 : 1), context.log().lastIndex() + 1, consensus.term(), part);
+    }
+
+    @Override
+    public void onAnswered(final boolean isCommitted) {
+        removeOldest();
+        if (!isCommitted) {
+            onGivenUp();
+        }
+    }
+
+    private int removeOldest() {
+        taken--;
+        parts.onAnswered(answered++);
+        return requests.removeFirst();
+    }
+
+    @Override
+    public void forward(final int count) {
+        if (forwarded == 0) {
+            forwarder.onBusy(this);
+        }
+        forwarded += count;
+        forwarder.wantsToSend(this);
+    }
+
+    /** Removes the oldest forwarded request, and returns its length. The caller writes its reply. */
+    int beginReply() {
+        pending.removeForwarded(context);
+        forwarder.wake(this);
+        if (--forwarded == 0) {
+            forwarder.onIdle();
+        }
+        return removeOldest();
+    }
+
+    /** Whether the newest forwarded request is a blocked XREADGROUP that must not be sent, because nobody would get its messages. */
+    boolean withholdsNewest() {
+        return isCanceled && forwarded == taken && isNewestBlockedGroupRead() && !parts.has(answered + forwarded - 1);
+    }
+
+    private boolean isNewestBlockedGroupRead() {
+        return requests.lastIs(KeptRequests.GROUP_READ) && requests.lastIs(KeptRequests.BLOCKS);
+    }
+
+    /** Answers such a request once it is the only one, if the channel is open. Returns whether it has. */
+    boolean endIfCanceled() {
+        final boolean ends = forwarded == 1
+                && withholdsNewest()
+                && (session == null || session.sentRequests() == 0)
+                && pending.longReplies() == null;
+        if (ends) {
+            final boolean quits = quitsAtNull();
+            beginReply();
+            if (quits) {
+                quitWithoutReply();
+            } else {
+                context.replies().nullArray();
+            }
+        }
+        return ends;
+    }
+
+    /** Whether the oldest request gets a disconnect in place of a reply without messages. */
+    boolean quitsAtNull() {
+        return context.isDraining() && blocksForever && taken == 1 && isNewestBlockedGroupRead();
+    }
+
+    /** The client would take the reply to a later MULTI for the missing one. */
+    void quitWithoutReply() {
+        pending.release();
+        context.quit();
+    }
+
+    /** Answers all forwarded requests with an error, because their outcome can't be learned in time. */
+    void giveUp() {
+        if (failAll(NO_LEADER)) {
+            onGivenUp();
+        }
+    }
+
+    @Override
+    public void abandon() {
+        final LongReplies writing = pending.longReplies();
+        if (requests.isEmpty() || (writing != null && writing.first().isMidReply())) {
+            return;
+        }
+        if (forwarded == 0 && taken > 0 && pending.size() > 0) {
+            pending.forwardAll(this);
+        }
+        failAll(STOPPING);
+        final ActiveCommand active = context.active();
+        if (active != null) {
+            active.onClose();
+        }
+        if (!requests.isEmpty() && parts.has(answered)) {
+            context.replies().error(STOPPING);
+        }
+    }
+
+    /** Returns whether there was a request. Those that were never sent get this error. */
+    boolean failAll(final String error) {
+        int sent = session == null ? 0 : session.sentRequests();
+        forwarder.endSession(this);
+        // During a long reply, nothing is sent and nothing can be written.
+        if (forwarded == 0 || pending.longReplies() != null) {
+            return false;
+        }
+        for (; forwarded > 0; sent--) {
+            final boolean mayHaveRun = sent > 0 || parts.has(answered);
+            // Frameworks may stop a consumer for good after an error, but they reconnect.
+            final boolean isSilent = context.isLibrary()
+                    && taken == 1
+                    && pending.size() == 1
+                    && error.equals(NO_LEADER)
+                    && (KeptRequests.flagsAt(requests.bytes, 0) & KeptRequests.GROUP_READ) != 0;
+            beginReply();
+            if (isSilent) {
+                context.quit();
+            } else {
+                context.replies().error(mayHaveRun && !error.equals(STOPPING) ? Errors.UNCERTAIN : error);
+            }
+        }
+        return true;
+    }
+
+    /** A library tries another node only after a disconnect. */
+    private void onGivenUp() {
+        context.onWaitExpired();
+        if (context.isLibrary()) {
+            context.leave();
+        }
+    }
+
+    @Override
+    public boolean hasRequests() {
+        return taken > 0;
+    }
+
+    @Override
+    public boolean isForwarding() {
+        return forwarded > 0;
+    }
+
+    @Override
+    public boolean isBlocked() {
+        return forwarded > 0 && requests.lastIs(KeptRequests.BLOCKS) && unblock == Unblock.NO;
+    }
+
+    @Override
+    public boolean unblock(final boolean withError) {
+        final boolean wasBlocked = isBlocked();
+        isCanceled |= unblock == Unblock.NO && !context.mayBlock() && consensus.nowNs() - arrivedNs >= CANCELS_AFTER_NS;
+        unblock = withError ? Unblock.WITH_ERROR : Unblock.WITH_NULL;
+        forwarder.wantsToSend(this);
+        return wasBlocked;
+    }
+
+    @Override
+    public long pinnedIndex() {
+        return parts.pinnedIndex() <= context.log().baseIndex() ? Long.MAX_VALUE : parts.pinnedIndex();
+    }
+
+    @Override
+    public void close() {
+        forwarder.endSession(this);
+        if (forwarded > 0) {
+            forwarder.onIdle();
+        }
+        forwarded = 0;
+        requests.clear();
+    }
+}

@@ -1,0 +1,19 @@
+package io.quorumlog.request;
+
+/** What a leader's reply waits for. */
+public enum Await {
+    /** Only the replies before it. */
+    NOTHING,
+    /** The commit of the request's change, which is the log's last entry. */
+    OWN_ENTRY,
+    /** The same for a change in several batches. If the last one is replaced, the earlier ones may still be committed. */
+    LAST_OF_SEVERAL_ENTRIES,
+    /** The commit of an entry that an earlier request has appended, perhaps in an earlier term. */
+    EARLIER_ENTRY,
+    /** A majority's confirmation that no newer leader exists. */
+    CONFIRMATION,
+    /** That confirmation, and the commit of all entries that the reply may rest on. */
+    READ_BARRIER,
+    /** The reply to a forwarded request. */
+    LEADER
+}

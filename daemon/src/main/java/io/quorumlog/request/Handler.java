@@ -1,0 +1,55 @@
+package io.quorumlog.request;
+
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.RequestState;
+import io.quorumlog.log.format.DiskReads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is specific to one command. Each attempt to run a request calls {@link #parse}, {@link #route}, {@link #prefetch} and
+ * {@link #apply} in this order, so a handler may keep its arguments in fields, but nothing from one attempt to the next.
+ */
+@FunctionalInterface
+public interface Handler {
+    /** Reads the arguments. An error that stays in the cursor is the reply, on any node. */
+    default void parse(final ArgumentCursor arguments) {}
+
+    /** To be overridden if the route depends on the arguments. */
+    default Route route(final Request request) {
+        return Route.of(request.command());
+    }
+
+    /**
+     * Brings what {@link #apply} reads from the log into memory. Its reads are {@linkplain DiskReads#defer deferred}.
+     *
+     * @return false to continue in the next iteration
+     */
+    default boolean prefetch(final Request request, final CommandContext context) {
+        return true;
+    }
+
+    /** Runs the command, and returns {@code result}, filled in. */
+    Result apply(Request request, CommandContext context, Result result);
+
+    /** Returns the error if the request has a condition that does not hold now; otherwise null. */
+    default @Nullable String conflict(final Request request, final CommandContext context) {
+        return null;
+    }
+
+    /** The caller has checked the condition, so {@link #apply} must not. */
+    default void dropCondition() {}
+
+    /** The request was answered without reaching {@link #apply}: with a redirect, or because of the feature level. */
+    default void onNotAdmitted(final boolean isRedirect, final CommandContext context) {}
+
+    /** Whether the parsed request is a read with {@code BLOCK 0}. */
+    default boolean blocksForever() {
+        return false;
+    }
+
+    /** Whether the parsed request needs {@link RequestState#readIndex}. */
+    default boolean needsReadIndex() {
+        return false;
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorumlog.request;
+
+import io.quorumlog.codec.server.Request;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The arguments of a READ, {@code from [COUNT n] [BLOCK ms] [FRESH] [ALL]}, the options in any order and case, each once at most;
+ * of a TAIL, {@code from [FRESH] [ALL]}; and of an EVENTS, {@code [from] [BLOCK ms]}.
+ */
+public final class ReadOptions {
+    private static final long DEFAULT_COUNT = 100;
+    private static final long NOT_GIVEN = -1;
+
+    /** What {@link #from()} means. */
+    public enum Start {
+        INDEX,
+        /** {@code @ms}: the first entry with at least this timestamp. */
+        TIME,
+        /** {@code $}: after the last committed entry. */
+        END
+    }
+
+    private Start start = Start.INDEX;
+    private boolean isFresh;
+    private boolean isAll;
+    private long from;
+    private long count;
+    private long blockMs;
+
+    /** Parses READ or TAIL. */
+    public void parse(final ArgumentCursor arguments) {
+        count = NOT_GIVEN;
+        blockMs = NOT_GIVEN;
+        isFresh = false;
+        isAll = false;
+        parseStart(arguments);
+        while (arguments.hasNext()) {
+            if (arguments.accept(Keyword.FRESH)) {
+                arguments.require(!isFresh, "ERR FRESH is given twice");
+                isFresh = true;
+            } else if (arguments.accept(Keyword.ALL)) {
+                arguments.require(!isAll, "ERR ALL is given twice");
+                isAll = true;
+            } else if (arguments.accept(Keyword.COUNT)) {
+                // COUNT 0 asks for nothing, and with BLOCK it would wait for nothing.
+                count = value(arguments, "COUNT", count, 1);
+            } else if (arguments.accept(Keyword.BLOCK)) {
+                blockMs = value(arguments, "BLOCK", blockMs, 0);
+            } else {
+                unknown(arguments, "'read': expected COUNT n, BLOCK ms or FRESH");
+            }
+        }
+    }
+
+    private void parseStart(final ArgumentCursor arguments) {
+        final Request request = arguments.request();
+        if (arguments.accept('$')) {
+            start = Start.END;
+        } else if (arguments.startsWith('@')) {
+            start = Start.TIME;
+            from = request.argumentAsLong(arguments.skip(), 1);
+            if (from == Request.NOT_A_NUMBER) {
+                arguments.fail(
+                        "ERR @ must be followed by milliseconds since the Unix epoch, not '" + request.echo(1) + "'");
+            }
+        } else {
+            start = Start.INDEX;
+            from = arguments.number("from", 0, Long.MAX_VALUE);
+        }
+    }
+
+    public void parseEvents(final ArgumentCursor arguments) {
+        final boolean hasFrom = arguments.hasNext() && !Keyword.BLOCK.isAt(arguments.request(), 1);
+        from = hasFrom ? arguments.number("from", 0, Long.MAX_VALUE) : 0;
+        blockMs = NOT_GIVEN;
+        if (arguments.accept(Keyword.BLOCK, 2)) {
+            arguments.skip();
+        } else if (arguments.accept(Keyword.BLOCK)) {
+            blockMs = value(arguments, "BLOCK", blockMs, 0);
+        }
+        if (arguments.hasNext()) {
+            unknown(arguments, "'events': expected BLOCK ms");
+        }
+    }
+
+    private static long value(final ArgumentCursor arguments, final String name, final long earlier, final int least) {
+        if (arguments.hasNext() && earlier == NOT_GIVEN) {
+            return arguments.number(name, least, Long.MAX_VALUE);
+        }
+        arguments.fail("ERR " + name + (arguments.hasNext() ? " is given twice" : " must be followed by a number"));
+        return earlier;
+    }
+
+    private static void unknown(final ArgumentCursor arguments, final String expectation) {
+        arguments.fail(
+                "ERR unknown option '" + arguments.request().echo(arguments.position()) + "' for " + expectation);
+    }
+
+    /** Index of the first entry, or number of the first event, that is wanted; 0: the first there is. */
+    public long from() {
+        return from;
+    }
+
+    public Start start() {
+        return start;
+    }
+
+    /** Whether the read must be linearizable. */
+    public boolean isFresh() {
+        return isFresh;
+    }
+
+    /** Whether the messages of streams are wanted too. */
+    public boolean isAll() {
+        return isAll;
+    }
+
+    /** How many entries are wanted at most, from 1. */
+    public long count() {
+        return count == NOT_GIVEN ? DEFAULT_COUNT : count;
+    }
+
+    /** Whether the first one is to be waited for. */
+    public boolean blocks() {
+        return blockMs != NOT_GIVEN;
+    }
+
+    /** Until when a request blocks that came at {@code arrivedNs}; {@link Long#MAX_VALUE}: for ever. */
+    public long blocksUntilNs(final long arrivedNs) {
+        return blocksUntilNs(arrivedNs, blockMs);
+    }
+
+    /** The same for any timeout, where 0 means for ever. */
+    public static long blocksUntilNs(final long arrivedNs, final long blockMs) {
+        final long mostMs = TimeUnit.NANOSECONDS.toMillis(Long.MAX_VALUE - Math.max(0, arrivedNs)) - 1;
+        return blockMs == 0 || blockMs > mostMs ? Long.MAX_VALUE : arrivedNs + TimeUnit.MILLISECONDS.toNanos(blockMs);
+    }
+}

@@ -1,0 +1,242 @@
+package io.quorumlog.space;
+
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.state.Compaction;
+import io.quorumlog.stream.Streams;
+import io.quorumlog.stream.cleaner.Cleaner;
+import io.quorumlog.stream.cleaner.LogSamples;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides what a leader cleans. It takes the start of the log as far as that frees more than it copies, or a third as much once
+ * messages are about to be refused. Only trimmed entries count, unless compaction may trim up to the first plain entry. It goes in
+ * steps whose copies fit the free space. What was trimmed in order to erase it is cleaned whatever that costs.
+ */
+@NullMarked
+public final class CleaningPolicy {
+    private static final int URGENT_PRICE = 3;
+    /** What a step may write even without free space: enough to release files that a few small messages keep. */
+    private static final long FULL_DISK_BYTES = 1 << 20;
+    /** Spaces out cleaning without gain, for applications that trim all the time. */
+    private static final long ERASING_NS_PER_BYTE = TimeUnit.SECONDS.toNanos(4) >> 20;
+
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long URGENT_RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Raft raft;
+    private final ReplicaLog log;
+    private final Streams streams;
+    private final LogSamples samples;
+    private final Cleaner cleaner;
+    private final Retention retention;
+    private final MemberCapacity capacity;
+    private final BackupHold backupHold;
+    private final Consumer<String> warnings;
+    private final DiskWait samplesRead;
+    private final Runnable updateSamples = this::updateSamples;
+    private boolean areSamplesCurrent;
+    private long recheckedNs;
+    private long firstPlain;
+    private long stepEnd;
+    private long fullDiskBytes;
+    private boolean isStepOpen;
+    private boolean isErasing;
+    private boolean isBehind;
+    private long activeNs;
+    private long erasedBefore;
+    private long nextErasureNs;
+    private long nextWarningNs;
+
+    public CleaningPolicy(
+            final Raft raft,
+            final ReplicaLog log,
+            final Streams streams,
+            final LogSamples samples,
+            final Cleaner cleaner,
+            final Retention retention,
+            final MemberCapacity capacity,
+            final BackupHold backupHold,
+            final Consumer<String> warnings,
+            final long nowNs) {
+        this.backupHold = backupHold;
+        this.warnings = warnings;
+        nextWarningNs = nowNs;
+        this.raft = raft;
+        this.log = log;
+        samplesRead = new DiskWait(log.reader().reads());
+        this.streams = streams;
+        this.samples = samples;
+        this.cleaner = cleaner;
+        this.retention = retention;
+        this.capacity = capacity;
+        recheckedNs = nowNs;
+        activeNs = nowNs;
+        nextErasureNs = nowNs;
+    }
+
+    /** Continues the current step. */
+    public void onIteration(final long nowNs) {
+        if (!cleaner.isRunning()) {
+            return;
+        }
+        activeNs = nowNs;
+        try {
+            cleaner.onIteration(nowNs);
+        } finally {
+            if (capacity.room(DiskUse.COPIES) < 0 && cleaner.writtenBytes() >= fullDiskBytes) {
+                cleaner.stop();
+            }
+        }
+    }
+
+    /** When a step last ran. */
+    long activeNs() {
+        return activeNs;
+    }
+
+    /** Whether the estimate has work left, and space is needed soon. */
+    public boolean isBehind() {
+        return (isBehind && !samplesRead.isWaiting()) || samplesRead.isDue();
+    }
+
+    private void updateSamples() {
+        areSamplesCurrent = false;
+        areSamplesCurrent = samples.update(raft.commitIndex());
+    }
+
+    /** Updates the estimate, and starts the next step if one is due. */
+    public void plan(final long nowNs) {
+        isBehind = false;
+        if (!streams.isReady() || !(capacity.hasStreams() || log.mayHaveMessageFrom(1))) {
+            samplesRead.cancel();
+            return;
+        }
+        if (nowNs - recheckedNs
+                >= (capacity.lowMember() != null || log.compaction() == Compaction.ON ? URGENT_RECHECK_NS : RETRY_NS)) {
+            recheckedNs = nowNs;
+            samples.recheck();
+        }
+        samplesRead.run(updateSamples);
+        isBehind = !areSamplesCurrent && capacity.lowMember() != null && raft.role() == RoleKind.LEADER;
+        if (isStepOpen && !cleaner.isRunning() && (log.releasedBefore() >= stepEnd || nowNs - activeNs >= RETRY_NS)) {
+            isStepOpen = false;
+            nextErasureNs = isErasing
+                    ? Math.max(nowNs, nextErasureNs) + cleaner.writtenBytes() * ERASING_NS_PER_BYTE
+                    : nextErasureNs;
+        }
+        if (!isStepOpen && raft.acceptsControlEntries()) {
+            startStep(nowNs);
+        }
+    }
+
+    private void startStep(final long nowNs) {
+        final long trimmed = log.firstIndex();
+        final boolean isLow = capacity.lowMember() != null;
+        final boolean compacts = log.compaction() == Compaction.ON || (log.compaction() == Compaction.AUTO && isLow);
+        final long held = Math.max(trimmed, backupHold.firstIndex());
+        final long allowed = mustGiveWay(held, nowNs) ? BackupHold.NONE : held;
+        final long limit = Math.min(allowed, compacts ? firstPlain() : trimmed);
+        // retain-free-bytes trims a file at a time, and goes on to the garbage after it.
+        final long worthwhile =
+                Math.min(limit, bestEnd(isLow && retention.limits().freeBytes() > 0 ? Long.MAX_VALUE : limit, false));
+        final boolean mayErase = nowNs >= nextErasureNs || (isLow && retention.commandedBefore() > erasedBefore);
+        if (mayErase && trimmed > Math.max(erasedBefore, log.releasedBefore()) && retention.mustErase()) {
+            erasedBefore = trimmed;
+        }
+        long goal = Math.max(worthwhile, Math.min(erasedBefore, log.endOfClosedFile(erasedBefore)));
+        final long stuck = stuckIndex();
+        if (stuck > 0) {
+            log.closeFileOf(stuck);
+            goal = stuck < limit ? Math.max(goal, Math.min(limit, log.endOfClosedFile(stuck))) : goal;
+        }
+        if (goal <= log.releasedBefore()) {
+            return;
+        }
+
+        final boolean isFull = capacity.room(DiskUse.COPIES) < 0;
+
+        fullDiskBytes = isFull
+                ? Math.max(
+                        Math.min(FULL_DISK_BYTES, capacity.fileBytes() / 4),
+                        capacity.limiting(DiskUse.COPIES).freeBytes)
+                : 0;
+        final long end = Math.min(
+                goal, isFull ? samples.endAfterLive(fullDiskBytes * 3 / 4) - 1 : samples.endAfterLive(stepBytes()));
+        // On a full disk, a step must release a file with the space that is left.
+        if (end <= log.releasedBefore()
+                || (isFull && end < Math.min(goal, log.endOfClosedFile(log.releasedBefore())))
+                || (end > log.nextFirstIndex() && !retention.compact(raft, end))) {
+            return;
+        }
+        if (end > held && nowNs >= nextWarningNs) {
+            nextWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept(
+                    "compaction deletes entries that the last backup lacks, because a member's disk is nearly full. A deletion before entry "
+                            + end
+                            + " may be impossible to undo. Take a backup now, and then more often, or add disk space");
+        }
+        stepEnd = end;
+        isStepOpen = true;
+        isErasing = end > worthwhile;
+        cleaner.start(end);
+    }
+
+    /**
+     * Whether a voter will soon refuse writes, although what the backup does not need has been cleaned and deleted. One is enough: if
+     * another one fails while it is full, not even a trim can be committed.
+     */
+    private boolean mustGiveWay(final long held, final long nowNs) {
+        final long room = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE);
+        return held != BackupHold.NONE
+                && room < capacity.fileBytes()
+                && (stepEnd > backupHold.firstIndex()
+                        || (nowNs - activeNs >= RETRY_NS
+                                && (room < 0 || Math.min(held, bestEnd(held, false)) <= log.releasedBefore())));
+    }
+
+    /** The next entry of a full follower that a snapshot would free; 0 if there is none. */
+    private long stuckIndex() {
+        final long stuck = capacity.stuckIndex(log.bytes() + 2 * capacity.fileBytes());
+        return stuck > log.baseIndex() && stuck <= raft.commitIndex() ? stuck : 0;
+    }
+
+    /** A full follower can't store a trim. It gets a snapshot once the log is trimmed to here; 0 if none waits for that. */
+    long endForFullFollower() {
+        final long stuck = stuckIndex();
+        final long end = stuck == 0 ? 0 : log.endOfClosedFile(stuck);
+        return end > Math.max(stuck, log.nextFirstIndex()) ? end : 0;
+    }
+
+    /** The live bytes of a step. Long steps write fewer rows, and short ones release files sooner. */
+    private long stepBytes() {
+        final long room = capacity.room(DiskUse.COPIES) < 0 ? 0 : capacity.leastRoom(DiskUse.COPIES, 0);
+        return Math.min(room / 4, Math.max(capacity.fileBytes(), Math.max(log.bytes() / 8, 16 * streams.tableBytes())));
+    }
+
+    /** Whether cleaning at nearly any price would free this much. */
+    boolean couldFree(final long bytes) {
+        return samples.bestEnd(Long.MAX_VALUE, Short.MAX_VALUE, bytes, stepBytes(), true) > 0;
+    }
+
+    long bestEnd(final long limit, final boolean keepsPlain) {
+        final boolean isUrgent = capacity.leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < capacity.fileBytes();
+        return samples.bestEnd(limit, isUrgent ? URGENT_PRICE : 1, capacity.fileBytes() / 2, stepBytes(), keepsPlain);
+    }
+
+    /** The first plain entry that is not trimmed, or else the first index that is not committed. */
+    long firstPlain() {
+        final long first = Math.max(1, log.firstIndex());
+        if (log.lastClientIndexAtMost(raft.commitIndex()) < first) {
+            return raft.commitIndex() + 1;
+        }
+        firstPlain = firstPlain < first ? log.nextClientIndex(first) : firstPlain;
+        return firstPlain;
+    }
+}

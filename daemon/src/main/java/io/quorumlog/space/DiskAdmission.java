@@ -1,0 +1,184 @@
+package io.quorumlog.space;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.state.Compaction;
+import io.quorumlog.status.NodeStatus;
+import io.quorumlog.stream.cleaner.LogSamples;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Makes writes wait or fail while the disks are full, and tells users how to get the space back. */
+@NullMarked
+public final class DiskAdmission {
+    /** Long enough to notice a deletion and to release files. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+    /** The same while the cleaner is at work. */
+    private static final long LONGEST_WAIT_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long WARNING_PAUSE_NS = TimeUnit.MINUTES.toNanos(10);
+
+    private final ReplicaLog log;
+    private final LogSamples samples;
+    private final CleaningPolicy cleaning;
+    private final MemberCapacity capacity;
+    private final Consumer<String> warnings;
+    private final DiskWait disk;
+
+    // The last advice, which stands while the next one waits for the disk.
+    private String knownCommand = "";
+    private boolean hasPlain;
+
+    private long allHadRoomNs;
+    private long majorityHadRoomNs;
+    private long nextWarningNs;
+    private long releasedNs;
+    private long firstReleasedNs;
+    private long nextFullWarningNs = Long.MIN_VALUE;
+
+    public DiskAdmission(
+            final ReplicaLog log,
+            final LogSamples samples,
+            final CleaningPolicy cleaning,
+            final MemberCapacity capacity,
+            final Consumer<String> warnings,
+            final long nowNs) {
+        this.log = log;
+        disk = new DiskWait(log.reader().reads());
+        this.samples = samples;
+        this.cleaning = cleaning;
+        this.capacity = capacity;
+        this.warnings = warnings;
+        releasedNs = nowNs;
+        allHadRoomNs = nowNs;
+        majorityHadRoomNs = nowNs;
+        nextWarningNs = nowNs;
+    }
+
+    public void onCheck(final long nowNs) {
+        allHadRoomNs = capacity.isTight() ? allHadRoomNs : nowNs;
+        majorityHadRoomNs = capacity.room(DiskUse.MESSAGES) < 0 ? majorityHadRoomNs : nowNs;
+        if (capacity.hasStreams() && !log.hasSpaceForClientEntry(true) && nowNs >= nextFullWarningNs) {
+            nextFullWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept(
+                    "this member's disk is full, so it stores no new messages. It continues when you free some space, or when the leader has compacted or trimmed the log");
+        }
+        final Capacity low = capacity.lowMember();
+        if (low != null) {
+            command(); // So that the first error has it.
+        }
+        if (low != null && nowNs >= nextWarningNs && isSpaceHeld()) {
+            nextWarningNs = nowNs + WARNING_PAUSE_NS;
+            warnings.accept("the disk of member " + low.member + " is running low, and " + samples.garbageBytes()
+                    + " bytes of the log are reclaimable: " + advice());
+        }
+    }
+
+    /** Lets writes wait again instead of failing, because a command may be about to free space. */
+    public void onRelease(final long nowNs) {
+        // An application that deletes all the time must not make each write of a pipeline wait in turn.
+        firstReleasedNs = releasedNs < majorityHadRoomNs || nowNs - firstReleasedNs > 2 * LONGEST_WAIT_NS
+                ? nowNs
+                : firstReleasedNs;
+        releasedNs = Math.min(nowNs, firstReleasedNs + LONGEST_WAIT_NS / 2);
+    }
+
+    /** A minority's disks only give the cleaner a head start. */
+    public boolean mustWait(final DiskUse use, final long arrivedNs, final long nowNs) {
+        final boolean isCleaning = nowNs - cleaning.activeNs() < WAIT_NS;
+        return isFull(use, 0)
+                ? nowNs - Math.min(arrivedNs, Math.max(majorityHadRoomNs, releasedNs))
+                        < (isCleaning ? LONGEST_WAIT_NS : WAIT_NS)
+                : isCleaning
+                        && capacity.hasStreams()
+                        && nowNs - allHadRoomNs < WAIT_NS
+                        && capacity.leastRoom(use, 0) < 0;
+    }
+
+    private boolean isFull(final DiskUse use, final int bytes) {
+        return (capacity.hasStreams() || use != DiskUse.DELIVERIES) && capacity.room(use) < bytes;
+    }
+
+    @Nullable
+    public String refusal(final DiskUse use, final int bytes) {
+        if (!isFull(use, bytes)) {
+            return null;
+        }
+        final Capacity full = capacity.limiting(use);
+        final String advice = advice();
+        return "OOM a member's disk is nearly full: member " + full.member + " has " + Math.max(0, full.freeBytes)
+                + " bytes free, and needs " + (capacity.neededBytes(full, use) + bytes) + "; "
+                + (isSpaceHeld() && !needsForcedCleaning()
+                        ? advice
+                        : "free some space, or remove old messages with XTRIM or DEL"
+                                + (advice.isEmpty() ? "" : ", and then " + advice));
+    }
+
+    public NodeStatus.Space space(final long backupAgeMs) {
+        final long garbage = Math.min(log.bytes(), samples.garbageBytes());
+        return new NodeStatus.Space(
+                log.compaction().toString(),
+                log.bytes() - garbage,
+                garbage,
+                isSpaceHeld() ? command() : "",
+                backupAgeMs);
+    }
+
+    /** Where cleaning would be worthwhile beyond the trim point; 0 if nowhere. */
+    private long worthwhileEnd() {
+        final long end = Math.max(cleaning.bestEnd(Long.MAX_VALUE, true), cleaning.endForFullFollower());
+        return end > log.nextFirstIndex() ? end : 0;
+    }
+
+    /** Whether only copying a log that is mostly live would let writes resume. That takes a TRIM. */
+    private boolean needsForcedCleaning() {
+        final long room = capacity.room(DiskUse.MESSAGES);
+        return room < 0
+                && cleaning.couldFree(capacity.fileBytes() - room)
+                && cleaning.bestEnd(Long.MAX_VALUE, true) == 0;
+    }
+
+    private boolean isSpaceHeld() {
+        return needsForcedCleaning()
+                || (worthwhileEnd() > 0
+                        && (samples.garbageBytes() >= capacity.fileBytes() || cleaning.endForFullFollower() > 0)
+                        && !command().isEmpty());
+    }
+
+    /** Before anything is deleted, a command has to cover the whole log. */
+    private long advisedEnd() {
+        final long end = worthwhileEnd();
+        return end > 0 ? end : log.commitWatermark() + 1;
+    }
+
+    /** Empty if no command is needed. */
+    private String command() {
+        disk.run(() -> knownCommand = findCommand());
+        return knownCommand;
+    }
+
+    private String findCommand() {
+        final long end = advisedEnd();
+        hasPlain = cleaning.firstPlain() < end;
+        final boolean isOff = log.compaction() == Compaction.OFF;
+        if (needsForcedCleaning() || (isOff && (hasPlain || log.level() < Level.VERSION_0_4))) {
+            return "TRIM " + end;
+        }
+        return isOff ? "COMPACTION auto" : hasPlain ? "TRIM " + (log.lastClientIndexAtMost(end - 1) + 1) : "";
+    }
+
+    /** Empty if no command is needed. */
+    private String advice() {
+        final String command = command();
+        if (command.isEmpty()) {
+            return "";
+        }
+        return "send " + command + " to release the space; that "
+                + (hasPlain ? "deletes the plain entries below that index, and " : "")
+                + "shortens the history of READ ... ALL";
+    }
+}

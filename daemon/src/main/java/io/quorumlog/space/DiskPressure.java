@@ -1,0 +1,212 @@
+package io.quorumlog.space;
+
+import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.membership.PerMember;
+import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Tracks which members are low on disk space, and how many files must be deleted for them.
+ *
+ * <p>A member asks for space only when it has deleted all that it may. Its request counts only if it had the newest
+ * {@code TRIM} by then. So a member that is slow to delete costs no more entries than a quick one.
+ *
+ * <p>Only members that vote can ask. A learner without enough space is not promoted, because it would then ask.
+ */
+public final class DiskPressure {
+    /** A disk is nearly full with less than this share free, and less than {@link #NEARLY_FULL_BYTES}. */
+    private static final int NEARLY_FULL_SHARE = 10;
+
+    private static final long NEARLY_FULL_BYTES = 1L << 30;
+    /** Entries within {@code retain-bytes} are deleted only at the last moment. */
+    private static final long LAST_MOMENT_BYTES = 128L << 20;
+    /** Two steps that are at most this far apart belong to one load. */
+    private static final long ONE_LOAD_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A step that follows another so soon shows that the other has freed too little. */
+    private static final long SOON_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long NO_REQUEST = -1;
+
+    /** A follower's last report, with the match index at which it asked for space because of either setting. */
+    private static final class Report {
+        long belowFreeBytesAt = NO_REQUEST;
+        long overSizeLimitAt = NO_REQUEST;
+        boolean isNearlyFull;
+        boolean lacksSpace;
+    }
+
+    private final ReplicaConfig config;
+    private final ReplicaLog log;
+    private final DiskSpace disk;
+    private final PeerDirectory directory;
+    private final PerMember<Report> reports = new PerMember<>(id -> new Report());
+    private Retained limits = Retained.ALL;
+    private Retained knownLimits = Retained.ALL;
+    private boolean isTooSmall;
+    private long stepNs;
+    private int newestFileAtStep;
+
+    public DiskPressure(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final DiskSpace disk,
+            final PeerDirectory directory,
+            final long nowNs) {
+        this.directory = directory;
+        this.config = config;
+        this.log = log;
+        this.disk = disk;
+        stepNs = nowNs - ONE_LOAD_NS;
+    }
+
+    /** Sets the limits to which all members have consented. */
+    void limits(final Retained agreed) {
+        limits = agreed;
+    }
+
+    /** Sets the limits as far as this member knows the others' settings. The leader may know them all. */
+    void knownLimits(final Retained known) {
+        knownLimits = known;
+    }
+
+    // This member's disk.
+
+    boolean isNearlyFull() {
+        return disk.isUsingReserve()
+                || disk.freeBytes() < Math.min(NEARLY_FULL_BYTES, disk.totalBytes() / NEARLY_FULL_SHARE);
+    }
+
+    /** Whether not even the deletion of the whole log would leave this much free. */
+    public boolean isUnreachable(final long freeBytes) {
+        return freeBytes > 0
+                && (freeBytes >= disk.totalBytes() || !disk.isDeleting() && disk.freeBytes() + log.bytes() < freeBytes);
+    }
+
+    /** Whether the disk has less free than {@code retain-free-bytes}, and deleting entries is the remedy. */
+    boolean isBelowFreeBytes() {
+        return isBelow(limits.freeBytes());
+    }
+
+    private boolean isBelow(final long wanted) {
+        if (wanted <= 0 || wanted >= disk.totalBytes() || disk.isDeleting()) {
+            return false;
+        }
+        // If other files make the value unreachable, entries are deleted only to keep the disk from filling.
+        return disk.isUsingReserve() || disk.freeBytes() < wanted && (!isUnreachable(wanted) || isNearlyFull());
+    }
+
+    /** A log stays above its limit if its oldest files can only be deleted together with newer ones. */
+    private boolean isOverSizeLimit() {
+        return isOver(limits.bytes());
+    }
+
+    private boolean isOver(final long maxBytes) {
+        return maxBytes > 0
+                && !disk.isDeleting()
+                && isNearlyFull()
+                && disk.freeBytes() < LAST_MOMENT_BYTES
+                && log.bytes() > maxBytes;
+    }
+
+    /** Tells the leader about this member's disk. */
+    public void report(final AppendReply reply) {
+        // A leader of version 0.3 acts on the first three flags whoever sends them.
+        final boolean votes = votes(config.memberId(), reply);
+        // A deletion hides a lack of space, so the last result stands until the deletion is over.
+        isTooSmall = !votes
+                && ((isTooSmall && disk.isDeleting())
+                        || isBelow(knownLimits.freeBytes())
+                        || isOver(knownLimits.bytes())
+                        || disk.isAboutToFill());
+        reply.diskShort(votes && isBelowFreeBytes() && !log.isTrimPending())
+                .overSizeLimit(votes && isOverSizeLimit() && !log.isTrimPending())
+                .diskNearlyFull(votes && isNearlyFull())
+                .lacksSpace(isTooSmall);
+    }
+
+    private boolean votes(final int member, final AppendReply reply) {
+        return directory.members().isVoter(member) && !reply.isBlank();
+    }
+
+    // All disks, as a leader knows them.
+
+    public void onReply(final int member, final AppendReply reply) {
+        final Report report = reports.of(member);
+        final boolean votes = votes(member, reply);
+        report.belowFreeBytesAt = votes && reply.isDiskShort() ? reply.matchIndex() : NO_REQUEST;
+        report.overSizeLimitAt = votes && reply.isOverSizeLimit() ? reply.matchIndex() : NO_REQUEST;
+        report.isNearlyFull = votes && reply.isDiskNearlyFull();
+        report.lacksSpace = !votes && (reply.lacksSpace() || reply.isDiskShort() || reply.isOverSizeLimit());
+    }
+
+    /** A lack of space is remembered until the member is back, because a full disk stops its node. */
+    public void onConnection(final int member, final boolean up) {
+        if (up || !lacksSpace(member)) {
+            reports.remove(member);
+        }
+    }
+
+    public void onMembership() {
+        reports.removeIf((id, report) -> !directory.members().contains(id));
+    }
+
+    /** Whether a member without a vote has reported that its disk is too small for the log. */
+    public boolean lacksSpace(final int member) {
+        return reports.of(member).lacksSpace;
+    }
+
+    /** Only a leader receives reports, so those of an earlier term of office are stale. */
+    void forgetReports() {
+        reports.clear();
+    }
+
+    public boolean isAnyNearlyFull() {
+        for (int i = 0; i < reports.size(); i++) {
+            if (reports.at(i).isNearlyFull) {
+                return true;
+            }
+        }
+        return isNearlyFull();
+    }
+
+    /** A member that needs space now because of {@code retain-free-bytes}; 0 if there is none. */
+    int memberBelowFreeBytes() {
+        return limits.freeBytes() > 0 ? requester(report -> report.belowFreeBytesAt, isBelowFreeBytes()) : 0;
+    }
+
+    /** A member whose nearly full disk needs space now because of {@code retain-bytes}; 0 if there is none. */
+    int memberOverSizeLimit() {
+        return limits.bytes() > 0 ? requester(report -> report.overSizeLimitAt, isOverSizeLimit()) : 0;
+    }
+
+    private int requester(final ToLongFunction<Report> askedAt, final boolean isOwnNeed) {
+        if (log.nextFirstIndex() > Math.max(1, log.firstIndex())) {
+            return 0;
+        }
+        for (int i = 0; i < reports.size(); i++) {
+            if (askedAt.applyAsLong(reports.at(i)) >= log.trimIndex()) {
+                return reports.id(i);
+            }
+        }
+        return isOwnNeed && !log.isTrimPending() ? config.memberId() : 0;
+    }
+
+    /**
+     * Takes a step. A heavy load fills several files before a step has freed space. So a step frees as many files as
+     * were begun since the last one, and at least one.
+     *
+     * @return the index below which the log is to be trimmed
+     */
+    long step(final long nowNs) {
+        final long sinceNs = nowNs - stepNs;
+        final int begun = sinceNs < ONE_LOAD_NS ? log.newestFile() - newestFileAtStep : 0;
+        stepNs = nowNs;
+        newestFileAtStep = log.newestFile();
+        return log.trimIndexToFree(sinceNs < SOON_NS ? begun + 1 : Math.max(1, begun), isAnyNearlyFull());
+    }
+}

@@ -1,0 +1,275 @@
+package io.quorumlog.space;
+
+import io.quorumlog.codec.peer.AppendReply;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.membership.PeerDirectory;
+import io.quorumlog.membership.PerMember;
+import io.quorumlog.raft.Membership;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.request.RequestLimits;
+import io.quorumlog.stream.Streams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** What the members have room for. A write needs room on the leader and on a majority of the voters. */
+@NullMarked
+public final class MemberCapacity {
+    private static final long UNLIMITED = Long.MAX_VALUE / 4;
+    private static final long OFFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ReplicaLog log;
+    private final ReplicaEnvironment surroundings;
+    private final DiskSpace disk;
+    private final PeerDirectory directory;
+    private final PerMember<Capacity> reports = new PerMember<>(Capacity::new);
+    private final Capacity own;
+    /** This member, and if it leads, the connected voters that have reported in its term. */
+    private final List<Capacity> known = new ArrayList<>();
+    /** How many of those may lack room. */
+    private int spare;
+
+    private long nowNs;
+    private int voters;
+    private boolean hasStreams;
+    private boolean isTight;
+    private long checkpointBytes;
+    private long retainFreeBytes;
+
+    public MemberCapacity(
+            final int memberId,
+            final ReplicaLog log,
+            final ReplicaEnvironment surroundings,
+            final PeerDirectory directory) {
+        this.log = log;
+        this.surroundings = surroundings;
+        this.directory = directory;
+        disk = surroundings.diskSpace();
+        own = new Capacity(memberId);
+        own.isLowOnMemory = !surroundings.tableLimits().allowsLargeRequests();
+        own.tableBytes = surroundings.tableLimits().tableBytes();
+    }
+
+    public void report(final AppendReply reply) {
+        reply.lowOnMemory(own.isLowOnMemory);
+        if (log.checkpointStart() > 0 && log.level() >= Level.STREAMS && own.diskBytes > 0) {
+            reply.capacity(own.freeBytes, own.diskBytes, own.largestFileBytes, own.tableBytes, log.bytes());
+        }
+    }
+
+    public void onReply(final int member, final AppendReply reply) {
+        final Capacity report = reports.of(member);
+        report.isLowOnMemory = reply.isLowOnMemory();
+        report.term = reply.hasCapacity() ? reply.term() : 0;
+        if (reply.hasCapacity()) {
+            report.matchIndex = Math.max(reply.matchIndex(), reply.conflictIndex());
+            report.reportedFreeBytes = reply.freeBytes();
+            report.diskBytes = reply.diskBytes();
+            report.largestFileBytes = reply.fileBytes();
+            report.tableBytes = reply.tableBytes();
+            report.logBytes = reply.logBytes();
+        } else if (reply.isDiskNearlyFull() && log.isKeptForStreams()) {
+            // Version 0.3 says no more than this, and stops new messages then.
+            report.term = reply.term();
+            report.matchIndex = reply.matchIndex();
+            report.diskBytes = own.diskBytes;
+            report.tableBytes = own.tableBytes;
+            report.reportedFreeBytes = neededBytes(report, DiskUse.MESSAGES) - 1;
+        }
+    }
+
+    /** A full follower refuses entries as fast as they come, so it is offered them slowly until it makes progress. */
+    public boolean maySendTo(final int member) {
+        final Capacity report = reports.of(member);
+        if (report.term == 0 || report.reportedFreeBytes > 0) {
+            return true;
+        }
+        if (report.matchIndex == report.offeredAtIndex && nowNs - report.offeredNs < OFFER_PAUSE_NS) {
+            return false;
+        }
+        report.offeredAtIndex = report.matchIndex;
+        report.offeredNs = nowNs;
+        return true;
+    }
+
+    public void onMembership() {
+        reports.removeIf((id, report) -> !directory.members().contains(id));
+    }
+
+    /** To be called before an iteration's requests. */
+    public void update(final Raft raft, final Streams streams, final long agreedRetainFreeBytes, final long now) {
+        nowNs = now;
+        own.diskBytes = disk.totalBytes();
+        own.freeBytes = disk.isUsingReserve() ? 0 : disk.freeBytes();
+        if (!hasStreams && streams.count() > 0) {
+            hasStreams = true;
+            disk.allowReserve();
+            log.limitFileBytes(own.fileBytes());
+        }
+        known.clear();
+        known.add(own);
+        spare = 0;
+        checkpointBytes = streams.tableBytes();
+        retainFreeBytes = agreedRetainFreeBytes;
+        if (log.checkpointStart() > 0) {
+            own.largestFileBytes = log.offsets().largestFile();
+        }
+        if (log.checkpointStart() > 0 && raft.role() == RoleKind.LEADER) {
+            addFollowers(raft.term());
+        }
+        isTight = leastRoom(DiskUse.MESSAGES, Long.MIN_VALUE) < 0;
+        final Capacity limiting = limiting(null);
+        streams.limitTable(
+                limiting.tableBytes, limiting.member, limiting.member == own.member || limitsEveryMajority(limiting));
+    }
+
+    /** Whether a member's {@code table-bytes} would apply even if all voters were connected. */
+    private boolean limitsEveryMajority(final Capacity member) {
+        int atMost = 0;
+        for (int i = 1; i < known.size(); i++) {
+            atMost += known.get(i).tableBytes <= member.tableBytes ? 1 : 0;
+        }
+        return 2 * atMost >= voters;
+    }
+
+    private void addFollowers(final long term) {
+        final Membership members = directory.members();
+        voters = 1;
+        int connected = 1;
+        for (int slot = 0; slot < members.size(); slot++) {
+            final int id = members.id(slot);
+            if (id == own.member || !members.isVoter(id)) {
+                continue;
+            }
+            voters++;
+            if (surroundings.isConnected(id)) {
+                connected++;
+                final Capacity report = reports.of(id);
+                report.freeBytes = report.reportedFreeBytes
+                        - (log.offsets().end() - log.offsets().near(report.matchIndex + 1));
+                if (report.term == term) {
+                    known.add(report);
+                }
+            }
+        }
+        spare = Math.max(0, connected - (voters / 2 + 1));
+    }
+
+    /** Whether this process has seen a stream. A log of only plain entries has nothing to clean, and may fill its disks. */
+    public boolean hasStreams() {
+        return hasStreams;
+    }
+
+    /** Whether any voter lacks the room for new messages. */
+    public boolean isTight() {
+        return isTight;
+    }
+
+    long neededBytes(final Capacity member, final DiskUse use) {
+        final long needed = member.neededBytes(use, checkpointBytes);
+        // Retention must get the chance to free space first.
+        final double share = retainFreeBytes / 2.0 / member.neededBytes(DiskUse.MESSAGES, checkpointBytes);
+        return retainFreeBytes > 0 && share < 1 ? (long) (needed * share) : needed;
+    }
+
+    private long room(final Capacity member, final @Nullable DiskUse use) {
+        return use == null
+                ? member.tableBytes
+                : use == DiskUse.DELETIONS ? UNLIMITED : member.freeBytes - neededBytes(member, use);
+    }
+
+    /** The bytes that such writes may still take. It is negative if they must stop. */
+    long room(final DiskUse use) {
+        return room(limiting(use), use);
+    }
+
+    /** The member whose disk decides that, or with null, whose {@code table-bytes}. */
+    Capacity limiting(final @Nullable DiskUse use) {
+        Capacity limiting = own;
+        for (int i = 1; i < known.size(); i++) {
+            final long room = room(known.get(i), use);
+            int atMost = 0;
+            for (int k = 1; k < known.size(); k++) {
+                atMost += room(known.get(k), use) <= room ? 1 : 0;
+            }
+            limiting = atMost > spare && room < room(limiting, use) ? known.get(i) : limiting;
+        }
+        return limiting;
+    }
+
+    /** The least room on any voter that has at least this much for the cleaner. */
+    long leastRoom(final DiskUse use, final long leastForCopies) {
+        long least = UNLIMITED;
+        for (int i = 0; i < known.size(); i++) {
+            if (room(known.get(i), DiskUse.COPIES) >= leastForCopies) {
+                least = Math.min(least, room(known.get(i), use));
+            }
+        }
+        return least;
+    }
+
+    /** The first entry that a follower with a full disk and at least this much log lacks; otherwise {@link Long#MAX_VALUE}. */
+    long stuckIndex(final long leastLogBytes) {
+        long index = Long.MAX_VALUE;
+        for (int i = 1; i < known.size(); i++) {
+            index = known.get(i).reportedFreeBytes == 0 && known.get(i).logBytes >= leastLogBytes
+                    ? Math.min(index, known.get(i).matchIndex + 1)
+                    : index;
+        }
+        return index;
+    }
+
+    /** A voter whose disk runs low; null if there is none. */
+    @Nullable
+    public Capacity lowMember() {
+        for (int i = 0; i < known.size(); i++) {
+            final Capacity member = known.get(i);
+            final long wanted =
+                    Math.max(member.diskBytes / 4, 2 * member.neededBytes(DiskUse.MESSAGES, checkpointBytes));
+            if (member.freeBytes < Math.max(wanted, retainFreeBytes)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /** The size of the smallest voter's files. */
+    long fileBytes() {
+        long least = log.offsets().hasClosedFile() ? own.largestFileBytes : UNLIMITED;
+        for (int i = 0; i < known.size(); i++) {
+            least = Math.min(least, known.get(i).fileBytes());
+        }
+        return least;
+    }
+
+    /** Whether the cluster could take new messages without this leader. */
+    public boolean haveOthersRoom() {
+        int lacking = 1;
+        for (int i = 1; i < known.size(); i++) {
+            lacking += room(known.get(i), DiskUse.MESSAGES) < 0 ? 1 : 0;
+        }
+        return lacking <= spare;
+    }
+
+    /** See {@link io.quorumlog.connection.Consensus#largeBatchObstacle}. */
+    @Nullable
+    public String largeBatchObstacle() {
+        if (log.level() < Level.VERSION_0_4) {
+            return "larger ones need LEVEL " + Level.VERSION_0_4;
+        }
+        int small = own.isLowOnMemory ? own.member : 0;
+        for (int i = 0; i < reports.size(); i++) {
+            small = reports.at(i).isLowOnMemory ? reports.id(i) : small;
+        }
+        return small == 0
+                ? null
+                : "larger ones need more memory on member " + small + ": " + RequestLimits.LARGE_MEMORY;
+    }
+}

@@ -1,0 +1,322 @@
+package io.quorumlog.space;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.record.RecordKind;
+import io.quorumlog.log.DiskSpace;
+import io.quorumlog.log.DiskWait;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.metrics.TrimCause;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.PeerSettings;
+import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.replica.ReplicaConfig.Retained;
+import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.stream.PolicySweeper;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Decides, on a leader, which of the oldest entries to delete. The decision is an entry, so all members refuse the same
+ * indexes. Each member deletes its own files ({@link TrimmedFiles}).
+ *
+ * <p>Deletion can't be undone, so it needs the consent of every member, connected or not: the most generous value of
+ * each setting applies.
+ */
+public final class Retention {
+    /** Time between two checks. A disk that is low on space keeps filling meanwhile. */
+    static final long EVERY_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** How long after its start a member waits for settings that it has never learned. */
+    static final long UNKNOWN_MEMBER_WAIT_NS = TimeUnit.HOURS.toNanos(1);
+
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CLEANUP_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
+    /** How long a member on a full disk waits for a leader to free space before it stops. */
+    private static final long FULL_DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long LONGEST_FILE_LIFE_MS = TimeUnit.DAYS.toMillis(1);
+
+    private final ReplicaConfig config;
+    private final ReplicaLog log;
+    private final DiskWait disk;
+    private final ReplicaEnvironment surroundings;
+    private final PeerSettings peers;
+    private final DiskPressure disks;
+    private final TrimHistory history;
+    private final Expiry expiry;
+    private final UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final long startedNs;
+
+    private Retained limits = Retained.ALL;
+    private boolean isWaiting;
+    private long commandedBefore;
+    private LongSupplier copiedBytes = () -> 0;
+    private LongSupplier heldForBackup = () -> BackupHold.NONE;
+    private BooleanSupplier mayStayFull = () -> false;
+    private long nextCheckNs;
+    private long cleanedFirstIndex;
+    private long unreadableBefore;
+    private long cleanupNs;
+    private long fullDiskDeadlineNs;
+    private long watchedFirstIndex;
+
+    public Retention(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final ReplicaEnvironment surroundings,
+            final PeerSettings peers,
+            final TrimHistory history,
+            final long nowNs) {
+        this.config = config;
+        this.log = log;
+        disk = new DiskWait(log.reader().reads());
+        this.surroundings = surroundings;
+        this.peers = peers;
+        this.history = history;
+        disks = new DiskPressure(config, log, surroundings.diskSpace(), peers.directory(), nowNs);
+        expiry = new Expiry(log, nowNs);
+        startedNs = nowNs;
+        nextCheckNs = nowNs + EVERY_NS;
+        fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
+        updateLimits(nowNs);
+    }
+
+    public DiskPressure disks() {
+        return disks;
+    }
+
+    /** The limits to which all members have consented. */
+    public Retained limits() {
+        return limits;
+    }
+
+    /** The member for whose settings retention waits; 0 if there is none. */
+    public int awaitedMember() {
+        return isWaiting ? peers.unknownMember() : 0;
+    }
+
+    /** Whether {@code retain-ms} ignores the wall clock, because that has jumped. */
+    public boolean isHeldByClock(final long nowNs) {
+        return limits.ms() > 0 && expiry.isClockDistrusted(nowNs);
+    }
+
+    /**
+     * @param copied what the cleaner has written to the untrimmed log
+     * @param staysWhenFull whether a command can free this member's full disk, and no other member could do its job
+     * @param held see {@link BackupHold#firstIndex}
+     */
+    public void withStreams(final LongSupplier copied, final BooleanSupplier staysWhenFull, final LongSupplier held) {
+        heldForBackup = held;
+        copiedBytes = copied;
+        mayStayFull = staysWhenFull;
+    }
+
+    /** The index of the last TRIM command that this member has accepted. */
+    long commandedBefore() {
+        return commandedBefore;
+    }
+
+    /** Whether trimmed files must leave the disk for their content: a command or an age limit has trimmed them, or plain entries. */
+    boolean mustErase() {
+        // Without a limit, every trim is a user's, including one that an earlier leader has accepted.
+        return !peers.mostGenerous().isLimited() || hasTrimmedContent();
+    }
+
+    private boolean hasTrimmedContent() {
+        return commandedBefore > log.releasedBefore()
+                || (limits.ms() > 0 && log.mayHaveMessageFrom(log.releasedBefore()))
+                || log.hasTrimmedEntries();
+    }
+
+    /** Trims up to an index that no plain entry precedes. Returns false if Raft accepts nothing now. */
+    boolean compact(final Raft raft, final long firstIndex) {
+        return propose(raft, firstIndex) != Raft.NOT_ACCEPTED;
+    }
+
+    /** Whether streams may expire by this time. */
+    public boolean trustsClock(final long nowNs, final long wallMs) {
+        return expiry.trusts(nowNs, wallMs);
+    }
+
+    /** Whether a disk is about to fill, and a size limit would delete entries. */
+    public boolean isSpaceUrgent() {
+        return disks.isAnyNearlyFull()
+                && (limits.bytes() > 0 && log.bytes() > limits.bytes() || disks.memberBelowFreeBytes() != 0);
+    }
+
+    /** When {@link #onIteration} is due at the latest, however long the heartbeat interval is. */
+    public long deadlineNs() {
+        return expiry.isSearching() ? nextCheckNs : nextCheckNs + IDLE_NS;
+    }
+
+    /**
+     * Lets a leader trim what need not be kept. Costs next to nothing where nothing is due.
+     *
+     * @return whether a check was due
+     */
+    public boolean onIteration(final Raft raft, final long nowNs, final long wallMs) {
+        disks.knownLimits(peers.mostGenerous());
+        if (nowNs < nextCheckNs && !disk.isDue()) {
+            return false;
+        }
+        nextCheckNs = nowNs + EVERY_NS;
+        expiry.onTime(nowNs, wallMs);
+
+        if (raft.role() != RoleKind.LEADER) {
+            disks.forgetReports();
+            expiry.cancelSearch();
+        }
+        updateLimits(nowNs);
+        watchFullDisk(raft, nowNs);
+
+        if (log.level() >= Level.RETENTION) {
+            prepareFiles(wallMs);
+        }
+        disk.run(() -> trimIfDue(raft, nowNs));
+        return true;
+    }
+
+    private void trimIfDue(final Raft raft, final long nowNs) {
+        history.onIteration(raft.leaderId(), nowNs);
+        if (log.level() >= Level.RETENTION && raft.role() == RoleKind.LEADER) {
+            applyLimits(raft, nowNs);
+            cleanUp(raft, nowNs);
+        }
+    }
+
+    private void updateLimits(final long nowNs) {
+        isWaiting = peers.unknownMember() != 0
+                && peers.mostGenerous().isLimited()
+                && nowNs - startedNs < UNKNOWN_MEMBER_WAIT_NS
+                && !disks.isAnyNearlyFull();
+        limits = isWaiting ? Retained.ALL : peers.mostGenerous();
+        disks.limits(limits);
+    }
+
+    /** A member on a full disk accepts no appends. If nothing can be deleted, it must give way to those with space. */
+    private void watchFullDisk(final Raft raft, final long nowNs) {
+        final DiskSpace disk = surroundings.diskSpace();
+        // A leader holds up all appends, so routine trims that free no file do not keep it running.
+        final boolean isTrimming =
+                log.firstIndex() > watchedFirstIndex && (raft.role() != RoleKind.LEADER || expiry.hasBacklog());
+        watchedFirstIndex = log.firstIndex();
+        if (isTrimming
+                || disk.isDeleting()
+                || !disk.isUsingReserve()
+                || raft.leaderId() == Raft.NONE
+                || mayStayFull.getAsBoolean()) {
+            fullDiskDeadlineNs = nowNs + FULL_DISK_WAIT_NS;
+        } else if (nowNs >= fullDiskDeadlineNs) {
+            fullDiskDeadlineNs = Long.MAX_VALUE;
+            if (raft.role() != RoleKind.LEADER && !log.hasSpaceForClientEntry(true)) {
+                surroundings.onRetentionWarning(
+                        "this member has no space for the entries that precede the next trim. Free"
+                                + " some space; or, if all other members are running and up to date, wipe this member");
+            }
+            surroundings.onDiskFull();
+        }
+    }
+
+    /** Every member cuts its log into files that the limits can delete in time. */
+    private void prepareFiles(final long wallMs) {
+        final long ms = limits.ms();
+        log.limitFileSpan(ms == 0 ? Long.MAX_VALUE : Math.min(ms, LONGEST_FILE_LIFE_MS) / 2, wallMs - ms);
+        if (limits.isLimited()) {
+            log.rollIfUnusable();
+        }
+    }
+
+    private void applyLimits(final Raft raft, final long nowNs) {
+        if (limits.bytes() > 0) {
+            final long first = firstIndexWithinLimit(raft);
+            if (isNew(raft, first)) {
+                trim(raft, first, TrimCause.RETAIN_BYTES, peers.memberThatSets(Retained::bytes));
+            }
+        }
+        final long unexpired = expiry.poll(limits.ms(), raft.commitIndex(), nowNs);
+        if (isNew(raft, unexpired)) {
+            trim(raft, unexpired, TrimCause.RETAIN_MS, peers.memberThatSets(Retained::ms));
+        }
+        final int lowOnSpace = disks.memberBelowFreeBytes();
+        final int overLimit = disks.memberOverSizeLimit();
+        if (lowOnSpace != 0 || overLimit != 0) {
+            final long first = lowOnSpace != 0 ? disks.step(nowNs) : log.trimIndexToFree(1, true);
+            if (isNew(raft, first)) {
+                trim(
+                        raft,
+                        first,
+                        lowOnSpace != 0 ? TrimCause.RETAIN_FREE_BYTES : TrimCause.RETAIN_BYTES,
+                        lowOnSpace != 0 ? lowOnSpace : overLimit);
+            }
+        }
+    }
+
+    /** Copies must not push plain entries out of the log. */
+    private long firstIndexWithinLimit(final Raft raft) {
+        final long first = log.firstIndexWithin(limits.bytes());
+        final boolean mayDeletePlain = isNew(raft, first) && log.lastClientIndex() >= log.nextFirstIndex();
+        return mayDeletePlain ? log.firstIndexWithin(limits.bytes() + copiedBytes.getAsLong()) : first;
+    }
+
+    private boolean isNew(final Raft raft, final long first) {
+        return Math.min(first, raft.commitIndex() + 1) > Math.max(log.firstIndex(), log.nextFirstIndex());
+    }
+
+    /**
+     * A file can be deleted only when all its entries are trimmed, including the cluster's own. So after a trim, this
+     * also trims those that precede the first client entry. That deletes nothing that a client can read.
+     */
+    private void cleanUp(final Raft raft, final long nowNs) {
+        final long first = log.nextFirstIndex();
+        if (first != cleanedFirstIndex) {
+            cleanedFirstIndex = first;
+            unreadableBefore = first;
+            cleanupNs = nowNs + CLEANUP_DELAY_NS;
+        }
+        if (nowNs < cleanupNs || first <= 1 || first != log.firstIndex()) {
+            return;
+        }
+        // After compaction, the next backup needs the cluster's own entries too.
+        final long held = hasTrimmedContent() ? BackupHold.NONE : Math.max(first, heldForBackup.getAsLong());
+        final long next = Math.min(held, log.nextReadableIndex(unreadableBefore));
+        if (next > unreadableBefore && next <= raft.commitIndex()) {
+            // The search may have paused. A trim into the middle of a checkpoint would cause another one, for ever.
+            unreadableBefore = next;
+            return;
+        }
+        cleanupNs = nowNs + CLEANUP_DELAY_NS;
+        // A TRIM entry can't trim itself. If it is the first entry, another one would change nothing.
+        if (next > first && next <= raft.commitIndex() + 1 && (log.trimIndex() > first || log.needsNewFile(next))) {
+            propose(raft, next);
+        }
+    }
+
+    /**
+     * Appends the entry that trims all committed entries below an index.
+     *
+     * @param member whose setting or disk is the cause
+     * @return its index, or {@link Raft#NOT_ACCEPTED}
+     */
+    public long trim(final Raft raft, final long firstIndex, final TrimCause cause, final int member) {
+        final long first = Math.min(firstIndex, raft.commitIndex() + 1);
+        final long index = propose(raft, first);
+        if (index != Raft.NOT_ACCEPTED) {
+            history.onProposed(first, cause, member);
+            commandedBefore = cause == TrimCause.COMMAND ? first : commandedBefore;
+        }
+        return index;
+    }
+
+    private long propose(final Raft raft, final long firstIndex) {
+        payload.putLong(0, firstIndex, LITTLE_ENDIAN);
+        return raft.proposeControl(RecordKind.TRIM, payload, 0, Long.BYTES);
+    }
+
+    public PolicySweeper.AgeLimit ageLimit() {
+        return expiry::cutoffMs;
+    }
+}

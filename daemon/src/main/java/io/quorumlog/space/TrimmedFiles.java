@@ -1,0 +1,120 @@
+package io.quorumlog.space;
+
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.log.ReplicaLog;
+import io.quorumlog.raft.Raft;
+import io.quorumlog.raft.RoleKind;
+import io.quorumlog.replica.ReplicaConfig;
+import io.quorumlog.replica.ReplicaEnvironment;
+import io.quorumlog.session.Sessions;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a member's files go whose entries are all trimmed, but not under a client that is being sent one of them, nor
+ * under a follower that nearly has them. The wait is bounded, so that trimmed data leaves the disk within a minute: then
+ * the client is disconnected, and the follower restarts its log at the leader's first entry. While the disk is low on
+ * space, no file waits for a follower, and for a client only a moment.
+ */
+public final class TrimmedFiles {
+    /** Longest wait for followers and clients together. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(45);
+    /** On a short disk, a client has so long to take its reply. */
+    private static final long MOMENT_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Files normally wait for the cleaner for less than this. */
+    private static final long CLEANING_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long NOT_WAITING = Long.MIN_VALUE;
+    private static final String READER = "reader";
+    private static final String CHECKPOINT = "checkpoint";
+    private static final String LATER_FILES = "later files";
+    private static final String STREAMS = "streams";
+
+    private final ReplicaConfig config;
+    private final ReplicaLog log;
+    private final ReplicaEnvironment surroundings;
+    private final DiskPressure disks;
+    private long waitsSinceNs = NOT_WAITING;
+    private long readSinceNs;
+    private long streamsSinceNs = NOT_WAITING;
+    private String keptFor = "";
+
+    public TrimmedFiles(
+            final ReplicaConfig config,
+            final ReplicaLog log,
+            final ReplicaEnvironment surroundings,
+            final DiskPressure disks) {
+        this.config = config;
+        this.log = log;
+        this.surroundings = surroundings;
+        this.disks = disks;
+    }
+
+    boolean waitsForLaterFiles() {
+        return keptFor.equals(LATER_FILES);
+    }
+
+    /** Whether live messages have kept trimmed files on disk for long. */
+    boolean waitsForStreams(final long nowNs) {
+        return streamsSinceNs != NOT_WAITING && nowNs - streamsSinceNs >= CLEANING_NS;
+    }
+
+    /** Why trimmed files are still there, in the words of STATUS; empty if none are kept. */
+    public String keptFor() {
+        return keptFor;
+    }
+
+    public void onIteration(final Raft raft, final Sessions sessions, final MemberCapacity capacity, final long nowNs) {
+        if (!log.isKeptForStreams() && !log.hasFileToDelete()) {
+            streamsSinceNs = NOT_WAITING;
+        } else if (streamsSinceNs == NOT_WAITING && log.isKeptForStreams()) {
+            streamsSinceNs = nowNs;
+        }
+        if (!log.hasFileToDelete()) {
+            keptFor = log.isKeptForStreams() ? STREAMS : log.hasTrimmedFile() ? LATER_FILES : "";
+            waitsSinceNs = NOT_WAITING;
+            return;
+        }
+        final boolean isLowOnSpace = (capacity.hasStreams() && capacity.room(DiskUse.MESSAGES) < 0)
+                || disks.isNearlyFull()
+                || disks.isBelowFreeBytes();
+        waitsSinceNs = waitsSinceNs == NOT_WAITING ? nowNs : waitsSinceNs;
+        final boolean isPatient = nowNs - waitsSinceNs < PATIENCE_NS;
+        final long read = Math.min(
+                sessions.lowestIndexBeingWritten(),
+                isPatient && !isLowOnSpace ? sessions.node().backupPin.index(nowNs) : Long.MAX_VALUE);
+        final int near =
+                raft.role() == RoleKind.LEADER && isPatient && !isLowOnSpace && capacity.stuckIndex(0) == Long.MAX_VALUE
+                        ? nearMember(raft, nowNs)
+                        : 0;
+        final long needed = Math.min(read, near != 0 ? raft.matchIndex(near) + 1 : Long.MAX_VALUE);
+        log.dropTrimmed(needed);
+        final long deletableBefore = log.releasedBefore();
+        // If not, they are there only for a moment, until a start would know what is trimmed.
+        final boolean isKept = log.hasFileToDelete() && needed < deletableBefore;
+        if (!keptFor.equals(READER)) {
+            readSinceNs = nowNs;
+        }
+        final String otherwise = log.hasFileToDelete() && log.awaitsCheckpoint() ? CHECKPOINT : "";
+        keptFor = !isKept ? otherwise : read == needed ? READER : "member " + near;
+        if (isKept) {
+            sessions.cutOffReaders(deletableBefore, (isLowOnSpace || !isPatient) && nowNs - readSinceNs >= MOMENT_NS);
+        }
+    }
+
+    /** The connected follower that lacks entries of the oldest files, but not many; 0 if there is none. */
+    private int nearMember(final Raft raft, final long nowNs) {
+        int nearest = 0;
+        for (int slot = 0; slot < raft.membership().size(); slot++) {
+            final int id = raft.membership().id(slot);
+            if (id != config.memberId()
+                    && surroundings.isConnected(id)
+                    && nowNs - raft.lastHeardNs(id) < config.electionTimeoutNs()
+                    && log.isNearStart(raft.matchIndex(id) + 1)
+                    && (nearest == 0 || raft.matchIndex(id) < raft.matchIndex(nearest))) {
+                nearest = id;
+            }
+        }
+        return nearest;
+    }
+}

@@ -1,0 +1,394 @@
+package io.quorumlog.transaction;
+
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.connection.NodeContext;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.RequestLimits;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a connection has queued since MULTI. An append is stored as {@code seq (8) | length (4) | payload}. Any other command
+ * has {@link #COMMAND} as its number, and the request in RESP as its payload.
+ */
+public final class Transaction {
+
+    /** As a condition: there is none. */
+    public static final long UNCONDITIONAL = -1;
+
+    /** As a condition: there are two that can't both hold. */
+    private static final long CONTRADICTORY = -2;
+
+    private static final long COMMAND = -1;
+    private static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES;
+
+    /** Receives the queued appends in order. */
+    public interface Visitor {
+        /** {@code seq} is 0 for an append without a writer. */
+        void onAppend(long seq, DirectBuffer payload, int offset, int length, boolean isLast);
+    }
+
+    /** An EXEC that continues in a later iteration. */
+    public interface Run {
+        Outcome resume();
+
+        void cancel();
+    }
+
+    private final NodeContext node;
+    private final WatchedKeys watched;
+    private final UnsafeBuffer buffer = new UnsafeBuffer(TransactionMemory.NOTHING);
+    private TransactionMemory memory;
+    private byte[] bytes = TransactionMemory.NOTHING;
+
+    private boolean isOpen;
+    private boolean isSupported;
+    private @Nullable String failure;
+    private RequestLimits limits = RequestLimits.SMALL;
+    private @Nullable Run run;
+
+    private long activeNs;
+    private int spills;
+    private int appends;
+    private int payloadBytes;
+    private int commands;
+    private int commandBytes;
+    private @Nullable TransactionReads reads;
+
+    private boolean hasLongReply;
+
+    private long condition;
+
+    private long writer;
+    private long firstSeq;
+    private long lastSeq;
+    private int firstSeqPosition;
+    private int lastSeqPosition;
+
+    public Transaction(final NodeContext node) {
+        this.node = node;
+        memory = node.transactionMemory(false);
+        watched = new WatchedKeys(node.watchMemory());
+    }
+
+    /** If MULTI is not supported, all commands until EXEC must be refused too. */
+    public void begin(final boolean supported, final boolean mayAppend, final long nowNs) {
+        memory = node.transactionMemory(mayAppend);
+        isOpen = true;
+        isSupported = supported;
+        spills = 0;
+        failure = null;
+        activeNs = nowNs;
+        limits = mayAppend ? node.limits() : RequestLimits.SMALL;
+        appends = 0;
+        payloadBytes = 0;
+        commands = 0;
+        commandBytes = 0;
+
+        hasLongReply = false;
+
+        condition = UNCONDITIONAL;
+        writer = 0;
+        firstSeq = 0;
+        lastSeq = 0;
+    }
+
+    /**
+     * Queues an append, or aborts the transaction if it breaks a limit.
+     *
+     * @param newWriter 0 for none
+     * @param last the condition, or {@link #UNCONDITIONAL}
+     * @return false if the append must wait for memory
+     */
+    public boolean add(
+            final long newWriter,
+            final long seq,
+            final long last,
+            final DirectBuffer payload,
+            final int offset,
+            final int length,
+            final long nowNs) {
+        // A writer's runs must fit one table entry.
+        final String ofWriter =
+                (writer | newWriter) == 0 ? null : exceeded(RequestLimits.SMALL, appends + 1, payloadBytes + length);
+        if (isAborted(violation(newWriter, seq, length))
+                || isAborted(ofWriter == null ? null : "with a writer, " + ofWriter)) {
+            return true;
+        }
+        final int at = usedBytes();
+        if (!ensure(at + HEADER_LENGTH + length, nowNs)) {
+            return false;
+        }
+        buffer.putLong(at, seq);
+        buffer.putInt(at + Long.BYTES, length);
+        buffer.putBytes(at + HEADER_LENGTH, payload, offset, length);
+        if (last != UNCONDITIONAL) {
+            condition = condition == UNCONDITIONAL || condition == last ? last : CONTRADICTORY;
+        }
+        if (newWriter != 0) {
+            if (writer == 0) {
+                writer = newWriter;
+                firstSeq = seq;
+                firstSeqPosition = appends;
+            }
+            lastSeq = seq;
+            lastSeqPosition = appends;
+        }
+        appends++;
+        payloadBytes += length;
+        return true;
+    }
+
+    /** Like {@link #add}, for any other command. */
+    public boolean addCommand(final Request request, final long nowNs) {
+        final int length = request.encodedLength();
+        if (isAborted(violation(0, 0, length))) {
+            return true;
+        }
+        final int at = usedBytes();
+        if (!ensure(at + HEADER_LENGTH + length, nowNs)) {
+            return false;
+        }
+        buffer.putLong(at, COMMAND);
+        buffer.putInt(at + Long.BYTES, length);
+        request.encode(buffer, at + HEADER_LENGTH);
+        hasLongReply |= request.command().is(CommandFlag.LONG_REPLY);
+        commands++;
+        commandBytes += length;
+        return true;
+    }
+
+    private boolean isAborted(final @Nullable String violation) {
+        if (violation != null) {
+            abort(violation);
+        }
+        return failure != null;
+    }
+
+    private int usedBytes() {
+        return (appends + commands) * HEADER_LENGTH + payloadBytes + commandBytes;
+    }
+
+    private @Nullable String violation(final long newWriter, final long seq, final int length) {
+        final String limit = exceeded(limits, appends + commands + 1, payloadBytes + commandBytes + length);
+        if (limit != null) {
+            return node.limits().equals(RequestLimits.SMALL)
+                    ? limit + "; larger ones need more memory: " + RequestLimits.LARGE_MEMORY
+                    : limit;
+        }
+        if (newWriter != 0 && writer != 0 && (newWriter != writer || seq <= lastSeq)) {
+            return "a transaction may have only one writer, and its sequence numbers must rise; nothing was appended";
+        }
+        return null;
+    }
+
+    private static @Nullable String exceeded(final RequestLimits most, final int count, final int bytes) {
+        if (count > most.transactionCommands()) {
+            return "a transaction is limited to " + most.transactionCommands() + " commands; nothing was appended";
+        }
+        return count > 1 && bytes > most.transactionBytes()
+                ? "the payloads of a transaction are limited to " + most.transactionBytes() / 1024 + " KiB ("
+                        + most.transactionBytes() + " bytes) in total; nothing was appended"
+                : null;
+    }
+
+    private boolean ensure(final int needed, final long nowNs) {
+        if (needed > bytes.length) {
+            activeNs = nowNs;
+            final byte[] grown = memory.grow(this, bytes, needed, nowNs);
+            if (grown == null) {
+                return false;
+            }
+            bytes = grown;
+            buffer.wrap(bytes);
+        }
+        return true;
+    }
+
+    public void forEachAppend(final Visitor visitor) {
+        for (int left = appends, at = 0; left > 0; at += HEADER_LENGTH + lengthAt(at)) {
+            if (buffer.getLong(at) != COMMAND) {
+                visitor.onAppend(buffer.getLong(at), buffer, at + HEADER_LENGTH, lengthAt(at), --left == 0);
+            }
+        }
+    }
+
+    /** The queued requests in order, with null for each append. */
+    public List<@Nullable DirectBuffer> requests() {
+        final List<@Nullable DirectBuffer> requests = new ArrayList<>(appends + commands);
+        for (int at = 0; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
+            requests.add(
+                    buffer.getLong(at) == COMMAND ? new UnsafeBuffer(bytes, at + HEADER_LENGTH, lengthAt(at)) : null);
+        }
+        return requests;
+    }
+
+    /** Writes the {@link #commandBytes} of a transaction without appends, in RESP. */
+    public void copyCommands(final MutableDirectBuffer target, final int offset) {
+        for (int at = 0, to = offset; at < usedBytes(); at += HEADER_LENGTH + lengthAt(at)) {
+            target.putBytes(to, buffer, at + HEADER_LENGTH, lengthAt(at));
+            to += lengthAt(at);
+        }
+    }
+
+    public int commandBytes() {
+        return commandBytes;
+    }
+
+    /** Null until an attempt has needed the disk. */
+    public @Nullable TransactionReads reads() {
+        return reads;
+    }
+
+    public TransactionReads startReads() {
+        if (reads == null) {
+            reads = new TransactionReads(node.newRequestCache());
+        }
+        return reads;
+    }
+
+    public boolean hasLongReply() {
+        return hasLongReply;
+    }
+
+    private int lengthAt(final int at) {
+        return buffer.getInt(at + Long.BYTES);
+    }
+
+    /** Makes EXEC fail, with the first reason given. */
+    public void abort(final String reason) {
+        failure = failure == null ? reason : failure;
+        release();
+    }
+
+    public void end() {
+        isOpen = false;
+        watched.clear();
+        release();
+    }
+
+    private void release() {
+        if (run != null) {
+            run.cancel();
+        }
+        if (reads != null) {
+            reads.cache().release();
+            reads = null;
+        }
+        memory.release(this, bytes);
+        bytes = TransactionMemory.NOTHING;
+        buffer.wrap(bytes);
+    }
+
+    public boolean isOpen() {
+        return isOpen;
+    }
+
+    public boolean isSupported() {
+        return isSupported;
+    }
+
+    /** Why EXEC must fail; null if it may run. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** When it last needed more memory, or ran. */
+    long activeNs() {
+        return activeNs;
+    }
+
+    int maxBufferBytes() {
+        return limits.transactionBytes() + limits.transactionCommands() * HEADER_LENGTH;
+    }
+
+    public WatchedKeys watched() {
+        return watched;
+    }
+
+    public int appends() {
+        return appends;
+    }
+
+    /** Whether it has other commands than appends. */
+    public boolean hasCommands() {
+        return commands > 0;
+    }
+
+    public @Nullable Run run() {
+        return run;
+    }
+
+    public void suspend(final Run unfinished, final long nowNs) {
+        run = unfinished;
+        activeNs = nowNs;
+    }
+
+    /** How many index nodes the next attempt may write ahead of its batch. */
+    public int spills() {
+        return spills;
+    }
+
+    public void allowSpills(final int count) {
+        spills = count;
+    }
+
+    public void onRunEnded() {
+
+        run = null;
+    }
+
+    /** The limit of a node with little memory that it exceeds; null if there is none. */
+    public @Nullable String smallLimit() {
+        return exceeded(RequestLimits.SMALL, appends + commands, payloadBytes + commandBytes);
+    }
+
+    /** Of the appends. */
+    public int payloadBytes() {
+        return payloadBytes;
+    }
+
+    /** The required index of the last client entry, or {@link #UNCONDITIONAL}. */
+    public long condition() {
+        return condition;
+    }
+
+    /** 0 if no append has a writer. */
+    public long writer() {
+        return writer;
+    }
+
+    public long firstSeq() {
+        return firstSeq;
+    }
+
+    public long lastSeq() {
+        return lastSeq;
+    }
+
+    /** Position of the append with {@link #firstSeq}, from 0. */
+    public int firstSeqPosition() {
+        return firstSeqPosition;
+    }
+
+    public int lastSeqPosition() {
+        return lastSeqPosition;
+    }
+
+    /** Has no effect before the end of an open transaction, which may have to run again. */
+    public void unwatch() {
+        if (!isOpen()) {
+            watched().clear();
+        }
+    }
+
+    /** The number of its appends and other commands. */
+    public int queued() {
+        return appends + commands;
+    }
+}

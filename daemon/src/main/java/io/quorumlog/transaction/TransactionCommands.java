@@ -1,0 +1,201 @@
+package io.quorumlog.transaction;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.record.Level;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.codec.server.RespLimits;
+import io.quorumlog.connection.Admission;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Consensus;
+import io.quorumlog.connection.reply.ReplyStage;
+import io.quorumlog.request.Await;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.Replies;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
+import io.quorumlog.request.Value;
+import io.quorumlog.status.LevelMessages;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * MULTI, EXEC and DISCARD. Below its feature level, MULTI is refused, and so is every command until EXEC or DISCARD.
+ * Otherwise a library's transaction would fail with its entries in the log.
+ */
+public final class TransactionCommands {
+    public static final String LONG_TEXT =
+            "ERR in a transaction, the text may have at most " + RespLimits.LONG_TEXT_BYTES + " bytes";
+
+    private TransactionCommands() {}
+
+    /** The error for a command that may not follow MULTI; null if it is to be queued. */
+    public static @Nullable String refusal(final @Nullable Command command, final CommandContext context) {
+        if (!context.transaction().isSupported()) {
+            return "ERR not executed: transactions are not supported; send EXEC or DISCARD to end the earlier MULTI";
+        }
+        return command == null || isQueued(command)
+                ? null
+                : "ERR '" + command.lowerCaseName()
+                        + "' is not allowed in a transaction, which is for appends and for stream and key commands";
+    }
+
+    private static boolean isQueued(final Command command) {
+        return switch (command) {
+            case WATCH -> false;
+            case PING, ECHO, SELECT, TIME -> true;
+            default -> command.payloadArgument() > 0 || command.is(CommandFlag.AS_IN_REDIS);
+        };
+    }
+
+    public static Outcome multi(final CommandContext context) {
+        final Consensus consensus = context.consensus();
+        // A node with an empty log does not know the level. EXEC will redirect the client, or check it.
+        final boolean isSupported =
+                consensus.nextLevel() >= Level.WRITERS || context.log().lastIndex() == 0;
+        final Outcome outcome = isSupported
+                ? send(Value.OK, context)
+                : context.fail("ERR transactions are not supported: no command is executed until you send EXEC or"
+                        + " DISCARD. " + LevelMessages.needed(context.admin().status(), "MULTI", Level.WRITERS));
+        if (outcome == Outcome.TAKEN) {
+            final boolean mayAppend = context.auth().permission().implies(Permission.APPEND);
+            context.transaction().begin(isSupported, mayAppend, consensus.nowNs());
+        }
+        return outcome;
+    }
+
+    public static Outcome queue(final Command command, final Request request, final CommandContext context) {
+        final boolean isAppend = command.payloadArgument() > 0;
+        final String error =
+                isAppend ? BatchAppends.syntax(command, context.node().arguments(request, 1)) : null;
+        if (error != null) {
+            return context.fail(error);
+        }
+        if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        }
+        final boolean isQueued = isAppend
+                ? BatchAppends.queue(command, request, context)
+                : context.transaction().addCommand(request, context.consensus().nowNs());
+        return isQueued ? send(Value.QUEUED, context) : Outcome.POLL;
+    }
+
+    public static Outcome exec(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+        if (!context.isInTransaction()) {
+            return context.fail("ERR EXEC without MULTI");
+        }
+        return endIfTaken(context.pending().isFull() ? Outcome.AFTER_FREE_SLOT : run(context, handlers), context);
+    }
+
+    private static Outcome run(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+        final Transaction transaction = context.transaction();
+        context.proposer().staged().discardIfStale();
+        final Transaction.Run unfinished = transaction.run();
+        if (unfinished != null) {
+            return unfinished.resume();
+        }
+        if (!transaction.isSupported()) {
+            return context.fail("EXECABORT transactions are not supported: nothing was executed");
+        }
+        if (transaction.failure() != null) {
+            return context.fail("EXECABORT " + transaction.failure());
+        }
+        final String smallLimit = transaction.smallLimit();
+        final String obstacle = smallLimit != null && context.consensus().knowsWhatIsCommitted()
+                ? context.consensus().largeBatchObstacle()
+                : null;
+        if (obstacle != null) {
+            return context.fail("EXECABORT " + smallLimit + "; " + obstacle);
+        }
+        final boolean isStaged = transaction.hasCommands() || smallLimit != null;
+        Outcome refusal = transaction.appends() == 0 ? null : admitAppends(context);
+        if (refusal == null && (isStaged || !transaction.watched().isEmpty())) {
+            refusal = Admission.leader(Command.EXEC, Level.STREAMS, context);
+        }
+        if (refusal != null) {
+            return refusal;
+        }
+        if (transaction.watched().hasChanged(context.node().ports())) {
+            return refuse(Replies::nullArray, context);
+        }
+        if (isStaged) {
+            return startRun(context, handlers);
+        }
+        return transaction.appends() == 0
+                ? send(Value.EMPTY_ARRAY, context)
+                : reply(BatchAppends.append(context, context.node().newResult()), context);
+    }
+
+    private static Outcome startRun(
+            final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+        final Transaction transaction = context.transaction();
+        final TransactionReads reads = transaction.reads();
+        final Outcome loading = reads == null ? null : reads.load(context);
+        if (loading != null) {
+            return loading;
+        }
+        final boolean mustWait = !context.streams().work().mayRead()
+                || (transaction.smallLimit() != null
+                        && context.consensus().nowNs() < context.node().nextSlowTransactionNs);
+        return mustWait ? Outcome.POLL : new TransactionRun(context, handlers).start();
+    }
+
+    /** Returns null if the transaction's appends can be made now. */
+    private static @Nullable Outcome admitAppends(final CommandContext context) {
+        // The user's permissions may have changed since the appends were queued.
+        final String denial = context.auth().refusal(Command.APPEND, 2);
+        if (denial != null) {
+            return context.fail(denial);
+        }
+        final Outcome refusal = Admission.leader(Command.MULTI, Level.WRITERS, context);
+        if (refusal == Outcome.TAKEN && !context.consensus().isLeader()) {
+            context.onRefused(
+                    context.transaction().writer(), context.transaction().firstSeq());
+        }
+        final Result result = refusal != null
+                ? null
+                : BatchAppends.refusal(context, context.node().newResult());
+        return result != null ? reply(result, context) : refusal;
+    }
+
+    /** Answers an EXEC that runs nothing because of the table's state. */
+    static Outcome refuse(final Result.Reply reply, final CommandContext context) {
+        final Transaction transaction = context.transaction();
+        return reply(
+                context.node().newResult().reply(reply).forWriter(transaction.writer(), transaction.firstSeq()),
+                context);
+    }
+
+    private static Outcome reply(final Result result, final CommandContext context) {
+        return ReplyStage.send(Command.EXEC, Route.LEADER, result, context);
+    }
+
+    public static Outcome discard(final CommandContext context) {
+        return context.isInTransaction()
+                ? endIfTaken(send(Value.OK, context), context)
+                : context.fail("ERR DISCARD without MULTI");
+    }
+
+    private static Outcome endIfTaken(final Outcome outcome, final CommandContext context) {
+        if (outcome == Outcome.TAKEN) {
+            context.transaction().end();
+        }
+        return outcome;
+    }
+
+    /** A reply that is known at once. It takes a slot, so that the next batch need not wait for this one's commit. */
+    private static Outcome send(final Value value, final CommandContext context) {
+        if (context.replyTurn() == Outcome.TAKEN) {
+            value.write(context.replies(), 0, 0);
+        } else if (context.pending().isFull()) {
+            return Outcome.AFTER_FREE_SLOT;
+        } else {
+            context.pending().add(value, Await.NOTHING, 0, 0, 0);
+        }
+        return Outcome.TAKEN;
+    }
+}

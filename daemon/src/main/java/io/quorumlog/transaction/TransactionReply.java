@@ -1,0 +1,99 @@
+package io.quorumlog.transaction;
+
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.Completion;
+import io.quorumlog.connection.PendingReplies;
+import io.quorumlog.connection.ReadMemory;
+import io.quorumlog.connection.reply.PlannedReply;
+import io.quorumlog.request.Await;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyOutput;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.RequestLimits;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a transaction's replies once its batch is committed. A transaction that changed nothing is a read: it waits for the
+ * commit of the log's end, and until a majority has confirmed the leader.
+ *
+ * <p>Short replies take only a slot. Others count as a read's memory.
+ */
+final class TransactionReply implements Completion {
+    private static final String UNCERTAIN = "UNCERTAIN leadership was lost before the transaction was committed:"
+            + " it has taken effect either completely or not at all";
+
+    /** Enough for an ID. Each pipelined command has taken a slot for its QUEUED, so the slots bound these bytes. */
+    private static final int SHORT_BYTES_PER_COMMAND = 32;
+
+    /** Replies to writes may exceed the memory for reads by this much, so that readers can't make them fail. */
+    private static final int RESERVED_BYTES = 2 * RequestLimits.MIB;
+
+    private static final byte[] NO_TEXT = {};
+
+    private final CommandContext context;
+    private final int appends;
+    private final int messages;
+    private final long writer;
+    private final long firstSeq;
+    private final @Nullable PlannedReply longReply;
+    private final int replyBytes;
+    private final byte[] text;
+
+    TransactionReply(final ReplyPlan replies, final int commands, final int messages, final CommandContext context) {
+        this.context = context;
+        this.messages = messages;
+        appends = context.transaction().appends();
+        writer = context.transaction().writer();
+        firstSeq = context.transaction().firstSeq();
+        final boolean isShort = !replies.readsLog()
+                && replies.bytes() <= Math.min(ReplyOutput.MAX_CLAIM_BYTES, commands * SHORT_BYTES_PER_COMMAND);
+        text = isShort ? replies.compact() : NO_TEXT;
+        longReply = isShort ? null : new PlannedReply(context);
+        if (longReply != null) {
+            longReply.setPlan(replies);
+        }
+        replyBytes = replies.bytes();
+    }
+
+    boolean hasMemory(final boolean onlyWrites) {
+        final ReadMemory memory = context.node().readMemory();
+        return longReply == null
+                || context.hasRoomForReply(replyBytes)
+                || (onlyWrites && replyBytes <= memory.freeBytes() + RESERVED_BYTES);
+    }
+
+    /** A slot must be free. */
+    Outcome queue(final boolean hasChanges) {
+        context.pending().add(this, hasChanges ? Await.OWN_ENTRY : Await.READ_BARRIER, 0, 0, 0);
+        if (longReply != null) {
+            longReply.enqueue(replyBytes);
+        }
+        return Outcome.TAKEN;
+    }
+
+    @Override
+    public void succeed(final PendingReplies slot, final CommandContext unused) {
+        context.node().traffic().countAppends(appends);
+        context.node().traffic().countMessages(messages);
+        if (longReply != null) {
+            longReply.startWriting();
+        } else {
+            context.replies().bytes(new UnsafeBuffer(text), 0, text.length);
+        }
+    }
+
+    @Override
+    public String uncertain(final PendingReplies slot, final PendingReplies.Fate fate) {
+        return UNCERTAIN;
+    }
+
+    @Override
+    public boolean onFailure(final PendingReplies slot, final CommandContext unused) {
+        context.onRefused(writer, firstSeq);
+        if (longReply != null) {
+            longReply.cancel();
+        }
+        return true;
+    }
+}

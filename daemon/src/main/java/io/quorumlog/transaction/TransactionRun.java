@@ -1,0 +1,465 @@
+package io.quorumlog.transaction;
+
+import io.quorumlog.codec.command.Command;
+import io.quorumlog.codec.command.CommandFlag;
+import io.quorumlog.codec.command.Permission;
+import io.quorumlog.codec.peer.PeerLimits;
+import io.quorumlog.codec.record.LogRecord;
+import io.quorumlog.codec.record.TableEntry;
+import io.quorumlog.codec.server.Request;
+import io.quorumlog.codec.server.RequestParser;
+import io.quorumlog.command.DiskUse;
+import io.quorumlog.connection.Admission;
+import io.quorumlog.connection.CommandContext;
+import io.quorumlog.connection.LogView;
+import io.quorumlog.connection.Prefetch;
+import io.quorumlog.connection.RemoteClient;
+import io.quorumlog.raft.Invariant;
+import io.quorumlog.request.ArgumentCursor;
+import io.quorumlog.request.CommandError;
+import io.quorumlog.request.Errors;
+import io.quorumlog.request.Handler;
+import io.quorumlog.request.Keyword;
+import io.quorumlog.request.Outcome;
+import io.quorumlog.request.ReplyPlan;
+import io.quorumlog.request.Result;
+import io.quorumlog.request.Route;
+import io.quorumlog.request.Value;
+import io.quorumlog.stream.index.CacheMisses;
+import io.quorumlog.table.StagedBatch;
+import io.quorumlog.table.WorkBudget;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to run a transaction that has other commands than appends. Their usual handlers run on a {@link StagedBatch}, and
+ * their results are collected. The batch is appended only if all of them have ended within the limits.
+ * A long transaction pauses between iterations, and holds the table meanwhile.
+ *
+ * <p>After a cache miss it continues as a dry run, which lists what {@link TransactionReads} must load
+ * for the next attempt, and is then discarded. Only one that {@linkplain TransactionReads#exceedsMemory exceeds the memory} waits.
+ */
+final class TransactionRun implements Transaction.Run {
+    /** The commands whose work follows from their request, so that they need no time limit. */
+    private static final Set<Command> BOUNDED = EnumSet.of(
+            Command.XADD,
+            Command.XACK,
+            Command.XDEL,
+            Command.EXPIRE,
+            Command.PEXPIRE,
+            Command.EXPIREAT,
+            Command.PEXPIREAT);
+
+    private static final Set<Command> DELETING = EnumSet.of(Command.XDEL, Command.XDELEX, Command.XACKDEL);
+
+    private static final String DISCARDED = "Transaction discarded because of: ";
+    private static final int MAX_SECONDS = 10;
+    private static final long NOT_WAITING = Long.MIN_VALUE;
+    /** A user who may only read must not hold up the writers for long. */
+    private static final int MAX_READER_SECONDS = 1;
+    /** All other clients wait for it, so it may read more than they could. */
+    private static final int EXTRA_READS = 256;
+
+    private static final int STEPS_PER_COMMAND = 200;
+    private static final int NODES_PER_SLICE = 4096;
+    /** More than any index has levels. */
+    private static final int MAX_SPILLS_PER_ID = 16;
+
+    private final CommandContext context;
+    private final LogView log;
+    private final Transaction transaction;
+    private final BiFunction<Command, CommandContext, Handler> handlers;
+    private final StagedBatch batch;
+
+    private final List<@Nullable DirectBuffer> requests;
+    private final RequestParser parser = new RequestParser(LogRecord.MAX_PAYLOAD_BYTES);
+    private final ReplyPlan replies;
+    private final WorkBudget work;
+    private final CacheMisses misses;
+    private final @Nullable String obstacle;
+    private final long startNs;
+    private int maxSeconds = Integer.MAX_VALUE;
+    private long appendIndex;
+    private int deletedIds;
+    private boolean isWritingNodes;
+    private int position;
+    // The command at that position, once it has started.
+    private @Nullable Request current;
+    private Result.@Nullable Blocking blocking;
+    private int messages;
+
+    private long waitStartNs = NOT_WAITING;
+
+    TransactionRun(final CommandContext context, final BiFunction<Command, CommandContext, Handler> handlers) {
+        this.context = context;
+        this.handlers = handlers;
+        log = context.log();
+        transaction = context.transaction();
+        batch = context.proposer().staged();
+
+        work = context.streams().work();
+        obstacle = context.consensus().largeBatchObstacle();
+        startNs = context.consensus().nowNs();
+        requests = transaction.requests();
+        parser.holdLarge(true);
+        misses = new CacheMisses(context.node().limits().requestCacheBytes());
+        replies = new ReplyPlan(context);
+    }
+
+    Outcome start() {
+
+        final boolean isWriter = context.auth().permission().implies(Permission.APPEND);
+        boolean mayChange = transaction.appends() > 0;
+        for (final DirectBuffer queued : requests) {
+            if (queued != null) {
+                final Request request = parse(queued);
+                final Outcome refusal = refusal(request);
+                if (refusal != null) {
+                    return refusal;
+                }
+                mayChange |= request.command().is(CommandFlag.LEADER_ONLY);
+                deletedIds += DELETING.contains(request.command()) ? request.argumentCount() - 2 : 0;
+                if (!BOUNDED.contains(request.command()) || mayTrimByGroups(request)) {
+                    maxSeconds = isWriter ? MAX_SECONDS : MAX_READER_SECONDS;
+                }
+                if (maxSeconds != Integer.MAX_VALUE && startNs < context.node().nextSlowTransactionNs) {
+                    return Outcome.POLL;
+                }
+            }
+        }
+        final int effectBytes = BatchAppends.effectBytes(transaction);
+        if (!batch.open(
+                mayChange, transaction.appends(), transaction.payloadBytes(), effectBytes, this::onBatchEnded)) {
+            // Only a deletion outside a transaction may use the disk's reserve.
+            final String noRoom = context.consensus().diskError(DiskUse.COPIES, 0);
+            return noRoom == null
+                    ? Outcome.AFTER_APPENDS_RESUME
+                    : abort(DISCARDED + Errors.asRedisOom(noRoom) + "; send deletions without MULTI");
+        }
+        appendIndex = batch.reserveSpills(transaction.spills());
+        replies.replies.arrayHeader(requests.size());
+        return resume();
+    }
+
+    private void onBatchEnded() {
+        final long nowNs = context.consensus().nowNs();
+        if (transaction.run() != null) {
+            context.node().nextSlowTransactionNs = nowNs + (nowNs - startNs) / 2;
+        }
+        transaction.onRunEnded();
+        context.request().restart();
+        context.streams().index().dirtyNodes().clear();
+    }
+
+    @Override
+    public void cancel() {
+        batch.discard();
+    }
+
+    private @Nullable Outcome refusal(final Request request) {
+        // The user's permissions may have changed since the command was queued.
+        final String denial = context.auth().refusal(request.command(), request.argumentCount());
+        if (denial != null) {
+            return context.fail(denial);
+        }
+        final Handler handler = handlers.apply(request.command(), context);
+        // An invalid request fails when it runs.
+        final String conflict = syntaxError(handler, request) == null ? handler.conflict(request, context) : null;
+        if (conflict != null) {
+            return TransactionCommands.refuse(reply -> reply.error(conflict), context);
+        }
+        // Waiting later would discard the batch at every poll.
+        if (Admission.awaitsRoom(request.command(), context)) {
+            return Outcome.POLL;
+        }
+        final String noRoom = Admission.diskError(request.command(), context);
+        return noRoom == null ? null : abort(DISCARDED + noRoom);
+    }
+
+    private @Nullable String syntaxError(final Handler handler, final Request request) {
+        final ArgumentCursor arguments = context.node().arguments(request, 1);
+        handler.parse(arguments);
+        return arguments.error();
+    }
+
+    @Override
+    public Outcome resume() {
+        final TransactionReads reads = transaction.reads();
+        if (reads != null
+                && waitStartNs != NOT_WAITING
+                && !reads.onWait(context.consensus().nowNs() - waitStartNs)) {
+            return abort(
+                    "the disk is too slow for a transaction that reads this much old data; nothing was executed, so split it");
+        }
+        waitStartNs = NOT_WAITING;
+        work.addReads(-EXTRA_READS);
+        context.streams().reader().serve(reads == null ? null : reads.cache(), exceedsMemory() ? null : misses);
+        final Outcome outcome = runSlice();
+        context.streams().reader().serve(null, null);
+        work.addReads(EXTRA_READS);
+        if (batch.isOpen()) {
+            transaction.suspend(this, context.consensus().nowNs());
+        }
+        return outcome;
+    }
+
+    private boolean exceedsMemory() {
+        final TransactionReads reads = transaction.reads();
+        return reads != null && reads.exceedsMemory();
+    }
+
+    private Outcome runSlice() {
+        Outcome outcome = batch.spills() ? awaitLog() : null;
+        final long end = work.endOfSlice();
+        while (outcome == null && position < requests.size() && !isWritingNodes) {
+            outcome = step(requests.get(position));
+            isWritingNodes =
+                    batch.spills() && context.streams().index().dirtyNodes().bytes() > batch.maxSize() / 4;
+            if (outcome == null && position < requests.size() && (work.steps() >= end || !work.mayRead())) {
+                return Outcome.YIELD;
+            }
+        }
+        return outcome != null ? outcome : writeNodes();
+    }
+
+    /** Returns null if the log can take further spilled nodes. */
+    private @Nullable Outcome awaitLog() {
+        final String noRoom = context.consensus().diskError(DiskUse.UPDATES, 0);
+        if (noRoom != null) {
+            return abort(DISCARDED + Errors.asRedisOom(noRoom));
+        }
+        return context.consensus().acceptsAppends() && log.lastIndex() - log.commitIndex() < 4 * NODES_PER_SLICE
+                ? null
+                : Outcome.POLL;
+    }
+
+    private boolean isDryRun() {
+        return !misses.isEmpty();
+    }
+
+    private Outcome endDryRun() {
+        transaction.startReads().onDryRun(misses, batch.spills());
+        return retry(Outcome.YIELD);
+    }
+
+    private Outcome writeNodes() {
+        if (isDryRun()) {
+            return endDryRun();
+        }
+        isWritingNodes = !context.streams().index().writeDirtyNodes(NODES_PER_SLICE);
+        final Outcome failure = checkLimits();
+        if (failure != null) {
+            return failure;
+        }
+        return !isWritingNodes && position == requests.size() && batch.pad(NODES_PER_SLICE) ? append() : Outcome.YIELD;
+    }
+
+    /** Scattered deletions can change more index nodes than a batch holds. The next attempt then spills them. */
+    private @Nullable Outcome checkLimits() {
+        if (misses.isFull()) {
+            return endDryRun();
+        }
+        if (!isDryRun()
+                && isOversized()
+                && batch.hasNoSpillsLeft()
+                && transaction.spills() < MAX_SPILLS_PER_ID * deletedIds) {
+            transaction.allowSpills(2 * Math.max(deletedIds, transaction.spills()));
+            batch.discard();
+            return Outcome.YIELD;
+        }
+        final String limit = brokenLimit();
+        return limit == null ? null : abort(limit);
+    }
+
+    private boolean isOversized() {
+        return obstacle == null
+                && batch.size() + context.streams().index().dirtyNodes().bytes() > batch.maxSize();
+    }
+
+    private Outcome append() {
+        final boolean hasChanges = !batch.isEmpty();
+        if (hasChanges && !context.consensus().acceptsAppends()) {
+            return retry(Outcome.AFTER_APPENDS_RESUME);
+        }
+        final String noRoom = batch.batchBytes() > PeerLimits.MAX_ATOMIC_BATCH_BYTES
+                ? context.consensus().diskError(DiskUse.UPDATES, batch.batchBytes())
+                : null;
+        if (noRoom != null) {
+            return abort(DISCARDED + Errors.asRedisOom(noRoom));
+        }
+        final TransactionReply reply = new TransactionReply(replies, requests.size(), messages, context);
+        if (!reply.hasMemory(maxSeconds == Integer.MAX_VALUE)) {
+            return abort(DISCARDED + Errors.REDIS_OOM + "too many long replies are in progress; try again");
+        }
+        final RemoteClient remote = context.remote();
+        if (remote != null) {
+            return appendForwarded(remote, hasChanges);
+        }
+        batch.propose(() -> BatchAppends.appendReserved(false, context), 0, () -> {});
+        return reply.queue(hasChanges);
+    }
+
+    private Outcome appendForwarded(final RemoteClient remote, final boolean hasChanges) {
+        final Result result = context.node().newResult().plan(replies);
+        batch.propose(() -> {}, loggedReplyBytes(), () -> remote.reply(result.changes(1)));
+        if (!hasChanges) {
+            remote.reply(result);
+        }
+        context.node().traffic().countMessages(messages);
+        return Outcome.TAKEN;
+    }
+
+    /** With the headers of its segments and entries. */
+    private int loggedReplyBytes() {
+        return RemoteClient.SHORT_REPLY_BYTES + replies.bytes() + replies.bytes() / 64;
+    }
+
+    /** Runs a command, or a part of it. Returns null unless that ends the batch. */
+    private @Nullable Outcome step(final @Nullable DirectBuffer queued) {
+        if (queued == null) {
+            replies.replies.integer(++appendIndex);
+            position++;
+            return null;
+        }
+        work.addSteps(STEPS_PER_COMMAND);
+
+        current = current == null ? parse(queued) : current;
+        final Result result = blocking == null
+                ? attempt(current, context.node().newResult())
+                : Prefetch.poll(blocking, context.node().newResult(), context);
+        // Otherwise a full table could keep the acknowledgment of a message, and lose the result of processing it.
+        if (result.value() instanceof CommandError error && error.isLimit()) {
+            return abort(DISCARDED + error.text());
+        }
+        if (result.outcome() != Outcome.AFTER_DISK_READ && exceedsMemory()) {
+            transaction.startReads().cache().clear(); // The next step needs the room.
+        }
+        if (result.outcome() == Outcome.TAKEN) {
+            collect(result);
+            nextCommand();
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ && isDryRun()) {
+            context.diskWait().cancel();
+            nextCommand();
+        } else if (result.outcome() == Outcome.AFTER_DISK_READ && exceedsMemory()) {
+            waitStartNs = context.consensus().nowNs();
+            return Objects.requireNonNullElse(checkLimits(), Outcome.AFTER_DISK_READ);
+        } else if (result.outcome() != Outcome.YIELD) {
+            return retry(result.outcome());
+        }
+        return checkLimits();
+    }
+
+    private void nextCommand() {
+        position++;
+        current = null;
+        blocking = null;
+        context.request().restart();
+    }
+
+    /** The stages of the pipeline, without admission, which EXEC has passed for all commands. */
+    private Result attempt(final Request request, final Result result) {
+        final Handler handler = handlers.apply(request.command(), context);
+        final String error = syntaxError(handler, request);
+        if (error != null) {
+            return result.error(error);
+        }
+        handler.dropCondition();
+        final Outcome prefetched = Prefetch.run(handler, request, context);
+        if (prefetched != Outcome.TAKEN) {
+            return result.outcome(prefetched);
+        }
+        handler.apply(request, context, result);
+        if (handler.route(request) == Route.FRESH_READ || request.command() == Command.XREADGROUP) {
+            batch.unlessDiscarded(context.node().traffic()::countRead);
+        }
+        blocking = result.value() instanceof Result.Blocking command ? command : null;
+        return blocking == null ? result : Prefetch.poll(blocking, result, context);
+    }
+
+    private void collect(final Result result) {
+        if (isDryRun()) {
+            return;
+        }
+        if (result.value() instanceof ReplyPlan plan) {
+            replies.addAll(plan);
+        } else {
+            result.writeTo(replies.replies);
+        }
+        messages += result.value() == Value.ADDED_ID ? 1 : 0;
+        final String audit = result.audit();
+        if (audit != null) {
+            batch.unlessDiscarded(() -> context.audit(audit));
+        }
+    }
+
+    private Outcome retry(final Outcome wait) {
+        batch.discard();
+        return wait;
+    }
+
+    private @Nullable String brokenLimit() {
+        final long dirtyBytes = context.streams().index().dirtyNodes().bytes();
+        if (obstacle != null && !batch.hasOneTableEntry()) {
+            return limit("a transaction's changes to streams and groups are", TableEntry.MAX_LENGTH) + "; " + obstacle;
+        }
+        // A single message fits a frame, even if it is larger than a batch of several.
+        if (obstacle != null
+                && batch.batchBytes() + dirtyBytes > PeerLimits.MAX_ATOMIC_BATCH_BYTES
+                && requests.size() > Math.min(1, messages)) {
+            return limit("the log entries of a transaction are", PeerLimits.MAX_ATOMIC_BATCH_BYTES) + "; " + obstacle;
+        }
+        if (isOversized()) {
+            return limit("the log entries of a transaction are", batch.maxSize());
+        }
+        // The same limit on every node, although only a forwarded reply is logged.
+        if (batch.batchBytes() + loggedReplyBytes() > PeerLimits.MAX_LARGE_BATCH_BYTES) {
+            return limit("the log entries and replies of a transaction are", PeerLimits.MAX_LARGE_BATCH_BYTES);
+        }
+        final int maxReplyBytes = context.node().limits().readBytes() / 2;
+        if (replies.bytes() > maxReplyBytes) {
+            return limit("apart from messages, the replies of a transaction are", maxReplyBytes);
+        }
+        return context.consensus().nowNs() - startNs > TimeUnit.SECONDS.toNanos(maxSeconds)
+                ? "this transaction may run for at most " + maxSeconds + " s; nothing was executed, so split it"
+                : null;
+    }
+
+    private static String limit(final String subject, final int bytes) {
+        return subject + " limited to " + bytes / 1024 + " KiB; nothing was executed";
+    }
+
+    /** The transaction keeps the reason, so it does not run again if the reply has to wait. */
+    private Outcome abort(final String reason) {
+        if (isDryRun()) {
+            return endDryRun(); // The failure may result from its guesses.
+        }
+        batch.discard();
+        transaction.abort(reason);
+        return context.fail("EXECABORT " + reason);
+    }
+
+    private Request parse(final DirectBuffer queued) {
+        if (parser.parse(queued, 0, queued.capacity()) != RequestParser.Result.REQUEST) {
+            throw Invariant.impossible("a queued request is malformed");
+        }
+        return parser.request();
+    }
+
+    /** The options end before the usual ID, which is an asterisk. */
+    private boolean mayTrimByGroups(final Request queued) {
+        final ArgumentCursor options = context.node().arguments(queued, 2);
+        while (queued.command() == Command.XADD && options.remaining() > 3 && !options.accept('*')) {
+            if (options.accept(Keyword.ACKED) || options.accept(Keyword.DELREF)) {
+                return true;
+            }
+            options.at(options.position() + 1);
+        }
+        return false;
+    }
+}
