@@ -7,25 +7,25 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /** A disk whose state a test sets, or one of a given {@link #size} that its log fills. */
-final class FakeDisk implements DiskSpace {
-    static final long TOTAL_BYTES = 100L << 30;
+public final class FakeDisk implements DiskSpace {
+    public static final long TOTAL_BYTES = 100L << 30;
     /** A value for {@code retain-free-bytes}. */
-    static final long WANTED_FREE_BYTES = 10L << 30;
+    public static final long WANTED_FREE_BYTES = 10L << 30;
 
-    static final long RESERVE_BYTES = 32 * 1024;
+    public static final long RESERVE_BYTES = 32 * 1024;
 
-    long free = TOTAL_BYTES / 2;
-    boolean isUsingReserve;
-    boolean isDeleting;
+    public long free = TOTAL_BYTES / 2;
+    public boolean isUsingReserve;
+    public boolean isDeleting;
     /** Without the reserve. If it is set before {@link #mount}, the free space follows from the size of the log. */
-    long size;
+    public long size;
     /** What other programs have stored on a disk that has a size. */
-    long otherBytes;
+    public long otherBytes;
 
     private RecordStream files;
 
     /** Returns the files as a log sees them on this disk. Writing beyond the reserve fails the test. */
-    RecordStream mount(final RecordStream stream) {
+    public RecordStream mount(final RecordStream stream) {
         if (size == 0) {
             return stream;
         }
@@ -49,7 +49,7 @@ final class FakeDisk implements DiskSpace {
     }
 
     /** Lets another program fill a disk that has a size, so that the log is on its reserve. */
-    void fill() {
+    public void fill() {
         otherBytes += remaining() + 1;
     }
 
@@ -58,7 +58,7 @@ final class FakeDisk implements DiskSpace {
     }
 
     /** Sets the free space just below {@link #WANTED_FREE_BYTES}, or far above it. */
-    void low(final boolean isLow) {
+    public void low(final boolean isLow) {
         free = isLow ? WANTED_FREE_BYTES - 1 : TOTAL_BYTES / 2;
     }
 

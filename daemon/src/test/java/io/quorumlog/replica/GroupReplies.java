@@ -7,19 +7,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Requests and replies for tests of consumer groups, whose messages have the IDs 1-0, 2-0 and so on. */
-final class GroupReplies {
+public final class GroupReplies {
     private static final Pattern ID = Pattern.compile("\\d+(?=-0\\b)");
 
     private GroupReplies() {}
 
-    static String[] adds(final String stream, final int first, final int last) {
+    public static String[] adds(final String stream, final int first, final int last) {
         return IntStream.rangeClosed(first, last)
                 .mapToObj(i -> "XADD " + stream + " " + i + " f v")
                 .toArray(String[]::new);
     }
 
     /** The milliseconds of all IDs in a reply. */
-    static List<Integer> ids(final String reply) {
+    public static List<Integer> ids(final String reply) {
         return ID.matcher(reply)
                 .results()
                 .map(MatchResult::group)
@@ -27,11 +27,11 @@ final class GroupReplies {
                 .toList();
     }
 
-    static List<Integer> range(final int first, final int last) {
+    public static List<Integer> range(final int first, final int last) {
         return IntStream.rangeClosed(first, last).boxed().toList();
     }
 
-    static String words(final List<Integer> ids) {
+    public static String words(final List<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * @param connected whether all members are connected
  */
-record NoEnvironment(
+public record NoEnvironment(
         boolean connected,
         DiskSpace diskSpace,
         List<String> notices,

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** An entry in a reply to READ. Its payload must not contain spaces. */
-record ReadEntry(long index, long term, long timestampMs, String payload) {
+public record ReadEntry(long index, long term, long timestampMs, String payload) {
     private static final Pattern ENTRY = Pattern.compile("\\*4 :(\\d+) :(\\d+) :(\\d+) \\$\\d+ (\\S+)");
 
-    static List<ReadEntry> readAll(final ReplicaClient client) {
+    public static List<ReadEntry> readAll(final ReplicaClient client) {
         final List<ReadEntry> entries = new ArrayList<>();
         String reply = client.ask("READ 0");
         while (!reply.equals("*0")) {
@@ -21,7 +21,7 @@ record ReadEntry(long index, long term, long timestampMs, String payload) {
         return entries;
     }
 
-    static List<String> payloads(final List<ReadEntry> entries) {
+    public static List<String> payloads(final List<ReadEntry> entries) {
         return entries.stream().map(ReadEntry::payload).toList();
     }
 

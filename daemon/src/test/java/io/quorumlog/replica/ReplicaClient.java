@@ -11,16 +11,16 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** A connection to a replica. Spaces separate the arguments of a request, and the lines of the replies. */
-final class ReplicaClient implements ReplyOutput {
+public final class ReplicaClient implements ReplyOutput {
     private static final int MAX_ITERATIONS = 100_000;
 
-    final ClientSession session;
+    public final ClientSession session;
 
     /** Whether its replies may delay the deletion of files, which a node then reports without urgency. */
-    boolean mayHoldFiles;
+    public boolean mayHoldFiles;
 
     /** As if the client had stopped reading, and short replies had piled up. */
-    boolean isOverfull;
+    public boolean isOverfull;
 
     private final Runnable iteration;
     private final ExpandableArrayBuffer input = new ExpandableArrayBuffer();
@@ -30,19 +30,19 @@ final class ReplicaClient implements ReplyOutput {
     private int outputEnd;
     private long unreadLimit = Long.MAX_VALUE;
 
-    ReplicaClient(final Replica replica, final Runnable iteration) {
+    public ReplicaClient(final Replica replica, final Runnable iteration) {
         this.iteration = iteration;
         session = replica.sessions().open(this, new ClientInfo("client", true, null));
     }
 
     /** Queues requests, which the member reads in its next iteration. */
-    void send(final String... requests) {
+    public void send(final String... requests) {
         final String text = encode(requests);
         input.putBytes(inputEnd, text.getBytes(ISO_8859_1));
         inputEnd += text.length();
     }
 
-    static String encode(final String... requests) {
+    public static String encode(final String... requests) {
         final StringBuilder text = new StringBuilder();
         for (final String request : requests) {
             final String[] arguments = request.split(" ", -1);
@@ -59,17 +59,17 @@ final class ReplicaClient implements ReplyOutput {
     }
 
     /** Pipelines requests, and returns all replies. */
-    String ask(final String... requests) {
+    public String ask(final String... requests) {
         send(requests);
         await();
         return replies();
     }
 
-    boolean isBusy() {
+    public boolean isBusy() {
         return inputStart < inputEnd || session.isWaiting();
     }
 
-    void await() {
+    public void await() {
         for (int i = 0; isBusy(); i++) {
             assertTrue(i < MAX_ITERATIONS, "a request is never answered");
             iteration.run();
@@ -77,7 +77,7 @@ final class ReplicaClient implements ReplyOutput {
     }
 
     /** The same for a client whose input the iterations do not offer, and whose request must run again. */
-    void offerAndAwait() {
+    public void offerAndAwait() {
         for (int i = 0; inputStart < inputEnd && i < MAX_ITERATIONS; i++) {
             iteration.run();
             offer();
@@ -86,26 +86,26 @@ final class ReplicaClient implements ReplyOutput {
     }
 
     /** The replies since the last call. */
-    String replies() {
+    public String replies() {
         final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);
         outputEnd = 0;
         return replies.replace("\r\n", " ").stripTrailing();
     }
 
     /** The same as {@link #replies}, line by line. */
-    List<String> replyLines() {
+    public List<String> replyLines() {
         final String replies = new String(output.byteArray(), 0, outputEnd, ISO_8859_1);
         outputEnd = 0;
         return replies.lines().toList();
     }
 
     /** Lets long replies continue until this many bytes have arrived since the last {@link #replies}. */
-    void acceptUpTo(final long bytes) {
+    public void acceptUpTo(final long bytes) {
         unreadLimit = bytes;
         session.onProgress();
     }
 
-    void offer() {
+    public void offer() {
         for (int consumed = 1; consumed > 0 && inputStart < inputEnd; inputStart += consumed) {
             consumed = session.onInput(input, inputStart, inputEnd);
         }

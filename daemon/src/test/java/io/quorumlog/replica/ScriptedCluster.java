@@ -36,10 +36,10 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Real replicas in memory. A test decides which of them reach each other, and whose clock runs. */
-final class ScriptedCluster {
-    static final int FILE_BYTES = 16 * 1024;
-    static final int LEVEL_PROBATION_MS = 3000;
-    static final int ELECTION_TIMEOUT_MS = 300;
+public final class ScriptedCluster {
+    public static final int FILE_BYTES = 16 * 1024;
+    public static final int LEVEL_PROBATION_MS = 3000;
+    public static final int ELECTION_TIMEOUT_MS = 300;
 
     private static final long MS = 1_000_000;
     private static final long HEARTBEAT_NS = 50 * MS;
@@ -50,7 +50,7 @@ final class ScriptedCluster {
 
     private record Frame(Member from, byte[] bytes) {}
 
-    final List<Member> members = new ArrayList<>();
+    public final List<Member> members = new ArrayList<>();
 
     private final Membership membership;
     private final int fileBytes;
@@ -59,17 +59,17 @@ final class ScriptedCluster {
     private final UnsafeBuffer claimed = new UnsafeBuffer(new byte[512 * 1024]);
     private long wallMs = 1_700_000_000_000L;
 
-    ScriptedCluster(final int size) {
+    public ScriptedCluster(final int size) {
         this(size, UnaryOperator.identity());
     }
 
     /** Bootstraps a cluster. {@code handshake} changes what the members first say about themselves. */
-    ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
+    public ScriptedCluster(final int size, final UnaryOperator<MemberSettings> handshake) {
         this(size, handshake, FILE_BYTES, id -> LIMITS);
     }
 
     /** With the limits of each member by its ID. */
-    ScriptedCluster(final int size, final int fileBytes, final IntFunction<TableLimits> limits) {
+    public ScriptedCluster(final int size, final int fileBytes, final IntFunction<TableLimits> limits) {
         this(size, UnaryOperator.identity(), fileBytes, limits);
     }
 
@@ -88,26 +88,26 @@ final class ScriptedCluster {
     }
 
     /** Turns forwarding on until a member's next start. */
-    ScriptedCluster forwarding() {
+    public ScriptedCluster forwarding() {
         members.forEach(each -> each.replica.sessions().node().setForwardMode(ForwardMode.ON));
         return this;
     }
 
     /** Starts the node with the next ID with {@code join=true}. It is not connected. */
-    Member newNode() {
+    public Member newNode() {
         final int id = members.size() + 1;
         members.add(new Member(id, Membership.joining(id, 1, id)));
         return members.get(id - 1);
     }
 
     /** Gives a member an empty disk. It must be cut off. */
-    Member wipe(final Member member) {
+    public Member wipe(final Member member) {
         members.set(member.id - 1, new Member(member.id, member.configured));
         return members.get(member.id - 1);
     }
 
     /** Waits until one of these members leads. */
-    Member leader(final List<Member> among) {
+    public Member leader(final List<Member> among) {
         await("an election", () -> among.stream().anyMatch(each -> each.replica.isLeader()));
         return among.stream()
                 .filter(each -> each.replica.isLeader())
@@ -115,14 +115,14 @@ final class ScriptedCluster {
                 .orElseThrow();
     }
 
-    List<Member> except(final Member... excluded) {
+    public List<Member> except(final Member... excluded) {
         return members.stream()
                 .filter(each -> !List.of(excluded).contains(each))
                 .toList();
     }
 
     /** Silently drops all frames between these members and the others, including those in flight. */
-    void cutOff(final Member... group) {
+    public void cutOff(final Member... group) {
         for (final Member inside : group) {
             for (final Member outside : except(group)) {
                 inside.reachable.remove(outside);
@@ -132,12 +132,12 @@ final class ScriptedCluster {
     }
 
     /** Silently drops the frames in one direction. */
-    void drop(final Member from, final Member to) {
+    public void drop(final Member from, final Member to) {
         to.reachable.remove(from);
     }
 
     /** Closes each connection that drops frames, as a node does after a long silence. */
-    void closeBrokenConnections() {
+    public void closeBrokenConnections() {
         for (final List<Member> pair : brokenConnections()) {
             close(pair.get(0), pair.get(1));
             close(pair.get(1), pair.get(0));
@@ -150,7 +150,7 @@ final class ScriptedCluster {
     }
 
     /** Replaces each connection that drops frames, and leaves the others alone. */
-    void heal() {
+    public void heal() {
         brokenConnections().forEach(this::connect);
     }
 
@@ -167,23 +167,23 @@ final class ScriptedCluster {
     }
 
     /** Stops a member until its {@link Member#restart}. The others see its connections close. */
-    void kill(final Member member) {
+    public void kill(final Member member) {
         member.isStalled = true;
         cutOff(member);
         except(member).forEach(peer -> close(peer, member));
     }
 
-    long wallMs() {
+    public long wallMs() {
         return wallMs;
     }
 
     /** The highest term of any member. */
-    long term() {
+    public long term() {
         return members.stream().mapToLong(each -> each.replica.term()).max().orElseThrow();
     }
 
     /** Waits until all members follow one leader and have committed its whole log. Returns that leader. */
-    Member awaitAllFollow() {
+    public Member awaitAllFollow() {
         await("all members to follow one leader", () -> members.stream().anyMatch(this::isFollowedByAll));
         return leader(members);
     }
@@ -197,7 +197,7 @@ final class ScriptedCluster {
     }
 
     /** Waits until all members follow one leader, asserts that their logs are equal, and returns the entries. */
-    List<ReadEntry> awaitEqualLogs() {
+    public List<ReadEntry> awaitEqualLogs() {
         final Member leader = awaitAllFollow();
         final List<ReadEntry> entries = ReadEntry.readAll(leader.client);
         for (final Member follower : except(leader)) {
@@ -207,7 +207,7 @@ final class ScriptedCluster {
     }
 
     /** Opens new connections between all of these members. */
-    void connect(final List<Member> group) {
+    public void connect(final List<Member> group) {
         connect(group, UnaryOperator.identity());
     }
 
@@ -225,7 +225,7 @@ final class ScriptedCluster {
         }
     }
 
-    void await(final String what, final BooleanSupplier condition) {
+    public void await(final String what, final BooleanSupplier condition) {
         for (int i = 0; !condition.getAsBoolean(); i++) {
             assertTrue(i < MAX_ITERATIONS, () -> "waited in vain for " + what);
             run(1);
@@ -233,7 +233,7 @@ final class ScriptedCluster {
     }
 
     /** Runs one member at a time, so that the condition holds before any other member has reacted to its cause. */
-    void stepUntil(final BooleanSupplier condition) {
+    public void stepUntil(final BooleanSupplier condition) {
         for (int i = 0; !condition.getAsBoolean(); i++) {
             assertTrue(i < MAX_ITERATIONS, "the condition never holds");
             members.get(i % members.size()).iterate();
@@ -241,55 +241,55 @@ final class ScriptedCluster {
     }
 
     /** Runs one iteration per millisecond on each member that is not paused. */
-    void run(final int ms) {
+    public void run(final int ms) {
         for (int i = 0; i < ms; i++) {
             wallMs++;
             members.stream().filter(each -> !each.isPaused).forEach(Member::iterate);
         }
     }
 
-    final class Member implements PeerTransport {
-        final int id;
-        ReplicaLog log;
-        Replica replica;
-        ReplicaConfig config;
-        NoEnvironment environment;
+    public final class Member implements PeerTransport {
+        public final int id;
+        public ReplicaLog log;
+        public Replica replica;
+        public ReplicaConfig config;
+        public NoEnvironment environment;
         /** A connection that is opened at each start. */
-        ReplicaClient client;
+        public ReplicaClient client;
         /** Also stops the member's monotonic clock, as when its machine is suspended. */
-        boolean isPaused;
+        public boolean isPaused;
         /** As after SIGSTOP: the member does nothing, but its clock runs and frames queue up for it. */
-        boolean isStalled;
+        public boolean isStalled;
 
-        boolean isDiskHung;
-        long clockOffsetMs;
+        public boolean isDiskHung;
+        public long clockOffsetMs;
 
         /** Loses the frames with entries, so that the member falls behind although it hears from the leader. */
-        boolean losesEntries;
+        public boolean losesEntries;
 
         /** Applies from the next start. */
-        int maxEntryBytes = MAX_ENTRY_BYTES;
+        public int maxEntryBytes = MAX_ENTRY_BYTES;
 
         /** Applies from the next start. */
-        ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
+        public ReplicaConfig.Retained retention = ReplicaConfig.Retained.ALL;
         /** Applies from the next start. */
-        MemberAddresses addresses = new FakeAddresses();
+        public MemberAddresses addresses = new FakeAddresses();
         /** Applies from the next start. */
-        TableLimits limits;
+        public TableLimits limits;
         /** Applies from the next start. */
-        Compaction initialCompaction = Compaction.OFF;
+        public Compaction initialCompaction = Compaction.OFF;
         /** Runs after each frame that the member has received. */
-        Runnable afterFrame = () -> {};
+        public Runnable afterFrame = () -> {};
         /** The parts of large batches that have arrived, without empty ones. */
-        int batchParts;
+        public int batchParts;
         /** The number of the part that is lost; 0 for none. */
-        int lostPart;
+        public int lostPart;
 
-        final FakeDisk disk = new FakeDisk();
-        final MemoryRecordStream stream = new MemoryRecordStream(fileBytes);
+        public final FakeDisk disk = new FakeDisk();
+        public final MemoryRecordStream stream = new MemoryRecordStream(fileBytes);
 
         /** What the log reads and writes through. Applies from the next start. */
-        RecordStream files = stream;
+        public RecordStream files = stream;
 
         private final Set<Member> reachable = new HashSet<>();
         private final Queue<Frame> inbox = new ArrayDeque<>();
@@ -306,7 +306,7 @@ final class ScriptedCluster {
         }
 
         /** Starts from the member's files. It must be cut off. */
-        void restart() {
+        public void restart() {
             isStalled = false;
             final NodeIdentity identity = new NodeIdentity(id, configured);
             final RecoveredLog recovered = Recovery.recover(stream.storedFiles(), identity);
@@ -336,18 +336,18 @@ final class ScriptedCluster {
             client = connect();
         }
 
-        ReplicaClient connect() {
+        public ReplicaClient connect() {
             final ReplicaClient connected = new ReplicaClient(replica, () -> run(1));
             clients.add(connected);
             return connected;
         }
 
-        String ask(final String... requests) {
+        public String ask(final String... requests) {
             return client.ask(requests);
         }
 
         /** Sends WRITER, and returns the start of an append by that writer, up to the sequence number. */
-        String register() {
+        public String register() {
             final String reply = ask("WRITER");
             assertTrue(reply.matches("\\*2 :\\d+ :0"), reply);
             return "APPENDONCE " + reply.split(" :", -1)[1] + " ";

@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 
 /** Runs a {@link ScriptedCluster} while clients append unique payloads at every member that believes that it leads. */
-final class ScriptedLoad {
+public final class ScriptedLoad {
     private static final int INTERVAL_MS = 10;
     private static final int PIPELINED = 4;
 
@@ -29,12 +29,12 @@ final class ScriptedLoad {
     private long lastAcknowledgedMs;
     private long longestPauseMs;
 
-    ScriptedLoad(final ScriptedCluster cluster) {
+    public ScriptedLoad(final ScriptedCluster cluster) {
         this.cluster = cluster;
         lastAcknowledgedMs = cluster.wallMs();
     }
 
-    void run(final int ms) {
+    public void run(final int ms) {
         for (int i = 0; i < ms; i++) {
             exchange(true);
             cluster.run(1);
@@ -42,12 +42,12 @@ final class ScriptedLoad {
     }
 
     /** Runs until this many more appends are acknowledged. */
-    void awaitMore(final int appends) {
+    public void awaitMore(final int appends) {
         final int expected = acknowledged.size() + appends;
         await(appends + " more appends", () -> acknowledged.size() >= expected);
     }
 
-    void await(final String what, final BooleanSupplier condition) {
+    public void await(final String what, final BooleanSupplier condition) {
         cluster.await(what, () -> {
             exchange(true);
             return condition.getAsBoolean();
@@ -55,7 +55,7 @@ final class ScriptedLoad {
     }
 
     /** Pipelines requests that have one-line replies, and runs until all are answered. */
-    List<String> ask(final Member member, final String... requests) {
+    public List<String> ask(final Member member, final String... requests) {
         final List<String> replies = new ArrayList<>();
         member.client.send(requests);
         await("the replies", () -> {
@@ -66,12 +66,12 @@ final class ScriptedLoad {
     }
 
     /** The longest time without an acknowledgement, including the current one. */
-    long longestPauseMs() {
+    public long longestPauseMs() {
         return Math.max(longestPauseMs, cluster.wallMs() - lastAcknowledgedMs);
     }
 
     /** Waits for the pending replies. Asserts that the logs are equal, ordered, free of duplicates, and match every reply. */
-    void assertLogsMatchReplies() {
+    public void assertLogsMatchReplies() {
         cluster.await("the pending replies", () -> {
             exchange(false);
             return connections.values().stream().allMatch(each -> each.pending().isEmpty());

@@ -20,44 +20,44 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A real replica that is alone in its cluster, with files in memory and a simulated clock. */
-final class SingleMember {
-    static final int MAX_ENTRY_BYTES = 1024 * 1024;
+public final class SingleMember {
+    public static final int MAX_ENTRY_BYTES = 1024 * 1024;
     /** Makes checkpoints, loads and searches take several iterations. */
-    static final TableLimits SMALL_LIMITS = new TableLimits(100, 200, 2, 3, 2);
+    public static final TableLimits SMALL_LIMITS = new TableLimits(100, 200, 2, 3, 2);
 
     private static final NodeIdentity IDENTITY = new NodeIdentity(1, Membership.of(1));
     private static final long MS = 1_000_000;
     private static final long HEARTBEAT_NS = 50 * MS;
 
-    final MemoryRecordStream stream;
-    final FakeDisk disk = new FakeDisk();
-    final List<String> notices = new ArrayList<>();
-    final List<String> audits = new ArrayList<>();
-    ReplicaLog log;
-    Replica replica;
+    public final MemoryRecordStream stream;
+    public final FakeDisk disk = new FakeDisk();
+    public final List<String> notices = new ArrayList<>();
+    public final List<String> audits = new ArrayList<>();
+    public ReplicaLog log;
+    public Replica replica;
     /** A connection that is opened at each start. */
-    ReplicaClient client;
+    public ReplicaClient client;
 
-    int maxLevel;
-    int maxEntryBytes = MAX_ENTRY_BYTES;
-    int unreadFiles;
+    public int maxLevel;
+    public int maxEntryBytes = MAX_ENTRY_BYTES;
+    public int unreadFiles;
 
-    long clockJumpMs;
+    public long clockJumpMs;
     /** Takes effect at the next restart. */
-    ReplicaConfig.Retained retained = ReplicaConfig.Retained.ALL;
+    public ReplicaConfig.Retained retained = ReplicaConfig.Retained.ALL;
 
     /** Takes effect at the next restart. */
-    boolean isReadOnly;
+    public boolean isReadOnly;
 
     private final TableLimits limits;
     private final List<ReplicaClient> clients = new ArrayList<>();
     private long nowNs;
 
-    SingleMember(final int fileBytes, final TableLimits limits) {
+    public SingleMember(final int fileBytes, final TableLimits limits) {
         this(fileBytes, limits, Level.NEWEST);
     }
 
-    SingleMember(final int fileBytes, final TableLimits limits, final int maxLevel) {
+    public SingleMember(final int fileBytes, final TableLimits limits, final int maxLevel) {
         this.limits = limits;
         this.maxLevel = maxLevel;
         stream = new MemoryRecordStream(fileBytes);
@@ -65,17 +65,17 @@ final class SingleMember {
     }
 
     /** Starts from the file indexes of all but the newest files. */
-    void restart() {
+    public void restart() {
         restartOn(stream);
     }
 
     /** The same, with something between the log and its files. */
-    void restartOn(final RecordStream files) {
+    public void restartOn(final RecordStream files) {
         start(Recovery.recover(stream.storedFiles(), IDENTITY, 2), files);
     }
 
     /** Restarts without the records from a position on, as after {@code --survivor} on a damaged log. */
-    void restartCutOff(final long position) {
+    public void restartCutOff(final long position) {
         stream.cutOff(position);
         final RecoveredLog recovered = Recovery.recoverCut(stream.storedFiles(), IDENTITY);
         stream.reopen(recovered);
@@ -118,37 +118,37 @@ final class SingleMember {
         client = connect();
     }
 
-    ReplicaClient connect() {
+    public ReplicaClient connect() {
         final ReplicaClient connected = new ReplicaClient(replica, this::iterate);
         clients.add(connected);
         return connected;
     }
 
-    String ask(final String... requests) {
+    public String ask(final String... requests) {
         return client.ask(requests);
     }
 
     /** Sends WRITER, and returns the ID. */
-    long register(final String request) {
+    public long register(final String request) {
         final String reply = ask(request);
         assertTrue(reply.matches("\\*2 :[1-9]\\d* :\\d+"), reply);
         return Long.parseLong(reply.split(" :", -1)[1]);
     }
 
     /** Sends a request whose reply must be an integer. */
-    long number(final String request) {
+    public long number(final String request) {
         final String reply = ask(request);
         assertTrue(reply.matches(":\\d+"), reply);
         return Long.parseLong(reply.substring(1));
     }
 
-    void assertError(final String prefix, final String request) {
+    public void assertError(final String prefix, final String request) {
         final String reply = ask(request);
         assertTrue(reply.startsWith("-" + prefix), request + ": " + reply);
     }
 
     /** Counts the stored entries of a kind. */
-    int count(final byte kind) {
+    public int count(final byte kind) {
         int count = 0;
         for (final EntryCursor cursor = new EntryCursor(log.baseIndex() + 1); cursor.index() <= log.lastIndex(); ) {
             count += log.reader().next(cursor).kind() == kind ? 1 : 0;
@@ -156,23 +156,23 @@ final class SingleMember {
         return count;
     }
 
-    long wallMs() {
+    public long wallMs() {
         return 1_700_000_000_000L + clockJumpMs + nowNs / MS;
     }
 
-    void idle(final int seconds) {
+    public void idle(final int seconds) {
         for (int i = 0; i < 20 * seconds; i++) {
             iterate(HEARTBEAT_NS);
         }
     }
 
     /** Lets time pass in which the member does not run. */
-    void stall(final long ms) {
+    public void stall(final long ms) {
         nowNs += ms * MS;
     }
 
     /** Runs one event-loop iteration, which takes a millisecond and flushes everything. */
-    void iterate() {
+    public void iterate() {
         iterate(MS);
     }
 

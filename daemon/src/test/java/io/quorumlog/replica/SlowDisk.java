@@ -12,13 +12,13 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A disk whose old records take several iterations to read, behind a small cache. A read that is not deferred fails the test. */
-final class SlowDisk extends ForwardingRecordStream {
+public final class SlowDisk extends ForwardingRecordStream {
     private static final int PAGE_BYTES = 4096;
 
     private record Read(long number, long startedAt) {}
 
-    int delay = 3;
-    int cachedPages = 600;
+    public int delay = 3;
+    public int cachedPages = 600;
 
     private final MemoryRecordStream files;
     private final DiskReads reads = new DiskReads();
@@ -27,12 +27,12 @@ final class SlowDisk extends ForwardingRecordStream {
     private long coldBefore;
     private long iteration;
 
-    SlowDisk(final MemoryRecordStream files) {
+    public SlowDisk(final MemoryRecordStream files) {
         this.files = files;
     }
 
     /** Makes all present records old. */
-    void dropCache() {
+    public void dropCache() {
         coldBefore = RecordStream.position(files.currentFile(), files.usedBytes(files.currentFile()));
         cached.clear();
     }

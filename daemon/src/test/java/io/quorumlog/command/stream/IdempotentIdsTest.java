@@ -1,0 +1,167 @@
+package io.quorumlog.command.stream;
+
+import static io.quorumlog.transaction.StreamTransactionTest.exec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.SingleMember;
+import io.quorumlog.request.Errors;
+import io.quorumlog.table.TableLimits;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** IDMP, IDMPAUTO and XCFGSET. The error texts are those of Redis 8. */
+class IdempotentIdsTest {
+    private static final int FILE_BYTES = 3 * SingleMember.MAX_ENTRY_BYTES;
+
+    private SingleMember member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT);
+
+    private String add(final String producerAndId) {
+        final String reply = member.ask("XADD a IDMP " + producerAndId + " * f v");
+        assertTrue(reply.startsWith("$"), reply);
+        return reply;
+    }
+
+    private int rows() {
+        return member.replica.table().rows().count((byte) 'd');
+    }
+
+    @Test
+    void repeatGetsTheFirstIdWhateverElseItSays() {
+        final String id = add("p 1");
+        member.ask("XTRIM a MAXLEN 0", "XADD a * f v");
+        member.restart();
+        assertEquals(id + " :1", member.ask("XADD a IFLAST 0 MAXLEN 0 IDMP p 1 * g w", "XLEN a"));
+
+        assertNotEquals(id, add("q 1"));
+        assertNotEquals(add("p1 2"), add("p 12"));
+        assertEquals(":1", member.ask("XADD b IDMP p 1 * f v", "XLEN b").replaceAll(".* ", ""));
+    }
+
+    @Test
+    void automaticIdDependsOnThePairsButNotOnTheirOrder() {
+        final String long1 = "x".repeat(2000) + 1;
+        final String long2 = "x".repeat(2000) + 2;
+        for (final String fields : new String[] {
+            "a b c d", "c d a b", "a d c b", "b a c d", "ab  c d", "a b a b", "c d c d", "f " + long1, "f " + long2
+        }) {
+            member.ask("XADD a IDMPAUTO p * " + fields);
+        }
+        assertEquals(8, member.number("XLEN a"));
+    }
+
+    @Test
+    void producerKeepsItsNewestIds() {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-MAXSIZE 2");
+        final String other = add("q 1");
+        final String first = add("p 1");
+        final String second = add("p 2");
+        assertEquals(first, add("p 1"));
+        final int full = rows();
+
+        add("p 3");
+        assertEquals(full, rows());
+        assertEquals(second, add("p 2"));
+        assertEquals(other, add("q 1"));
+        assertNotEquals(first, add("p 1"));
+    }
+
+    @Test
+    void onlyChangedSettingsForgetIds() {
+        final String id = add("p 1");
+        assertEquals("+OK", member.ask("XCFGSET a IDMP-DURATION 100 IDMP-MAXSIZE 100"));
+        assertEquals(id, add("p 1"));
+        assertEquals("+OK", member.ask("XCFGSET a idmp-duration 99"));
+        assertEquals(1, rows());
+        assertNotEquals(id, add("p 1"));
+    }
+
+    @Test
+    void idsExpireOneByOneAlsoAfterARestart() {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 10 IDMP-MAXSIZE 1000");
+        member.ask(IntStream.range(0, 500)
+                .mapToObj(i -> "XADD a IDMP p " + i + " * f v")
+                .toArray(String[]::new));
+        final String old = add("p 0");
+        member.idle(8);
+        assertEquals(old, add("p 0"));
+        final String young = add("p young");
+        member.restart();
+        member.idle(4);
+
+        assertEquals(young, add("p young"));
+        assertEquals(4, rows());
+        assertNotEquals(old, add("p 0"));
+        member.idle(13);
+        assertEquals(1, rows());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL a", "PEXPIRE a 1", "FLUSHALL"})
+    void rowsAreDeletedWithTheirStream(final String deletion) {
+        member.ask("XADD a 1 f v", "XCFGSET a IDMP-DURATION 1000");
+        final String id = add("p 1");
+        member.ask(deletion);
+        member.idle(2);
+        assertEquals(0, rows());
+        assertNotEquals(id, add("p 1"));
+    }
+
+    @Test
+    void idsLeaveTheEndOfTheTableToPlainMessages() {
+        member = new SingleMember(FILE_BYTES, TableLimits.DEFAULT.withTableBytes(8000));
+        final String id = add("p 1");
+        final String replies = member.ask(IntStream.range(0, 100)
+                .mapToObj(i -> "XADD a IDMP q" + i + " 1 * f v")
+                .toArray(String[]::new));
+        assertTrue(
+                replies.contains("-" + Errors.REDIS_OOM + "table-bytes=8000 has no room for idempotent IDs"), replies);
+        assertEquals(id, add("p 1"));
+        assertTrue(member.ask("XADD a * f v").startsWith("$"));
+    }
+
+    @Test
+    void repeatGetsItsIdAlthoughTheDiskIsFull() {
+        final String id = add("p 1");
+        member.disk.free = 100 << 20;
+        member.idle(5);
+        member.assertError(Errors.REDIS_OOM + "a member's disk is nearly full", "XADD a IDMP p 2 * f v");
+        assertEquals(id, add("p 1"));
+        assertEquals("*1 " + id, exec(member.client, "XADD a IDMP p 1 * f v"));
+    }
+
+    @Test
+    void repeatedTransactionIsRecognizedBeforeItsCondition() {
+        final String[] commands = {"XADD a IFLAST 0 IDMP p 1 * f v", "XADD a IDMP p 2 * f v", "XADD a IDMP p 1 * f v"};
+        final String ids = exec(member.client, commands);
+        assertEquals(ids, exec(member.client, commands));
+        assertEquals(2, member.number("XLEN a"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "XADD a IDMP p 1 5-* f v|syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs",
+                "XADD a IDMP  1 * f v|syntax error, IDMP requires a non-empty producer ID",
+                "XADD a IDMPAUTO  * f v|syntax error, IDMPAUTO requires a non-empty producer ID",
+                "XADD a IDMP p  * f v|syntax error, IDMP requires a non-empty idempotent ID",
+                "XADD a IDMP p 1 IDMPAUTO p * f v|syntax error, IDMP/IDMPAUTO specified multiple times",
+                "XADD a IDMP p 1|wrong number of arguments for 'xadd' command",
+                "XCFGSET b x|no such key",
+                "XCFGSET a|At least one parameter must be specified",
+                "XCFGSET a IDMP-DURATION|syntax error",
+                "XCFGSET a IDMP-DURATION x|value is not an integer or out of range",
+                "XCFGSET a IDMP-DURATION 86401|IDMP-DURATION must be between 1 and 86400 seconds",
+                "XCFGSET a IDMP-MAXSIZE 0|IDMP-MAXSIZE must be between 1 and 10000 entries",
+                "XCFGSET a IDMP-MAXSIZE 5 IDMP-MAXSIZE 5|IDMP-MAXSIZE specified multiple times"
+            })
+    void invalidRequestIsRefused(final String request, final String error) {
+        member.ask("XADD a 1 f v");
+        assertEquals("-ERR " + error, member.ask(request));
+    }
+}

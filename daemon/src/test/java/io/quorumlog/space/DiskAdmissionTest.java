@@ -1,0 +1,260 @@
+package io.quorumlog.space;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorumlog.replica.ScriptedCluster;
+import io.quorumlog.replica.ScriptedCluster.Member;
+import io.quorumlog.table.TableLimits;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which writes stop as the members' disks and tables fill, and how they resume. */
+class DiskAdmissionTest {
+    private static final String MESSAGE = " * f " + "v".repeat(1000);
+    private static final String CAPPED = "XADD capped MAXLEN 5" + MESSAGE;
+    private static final String BACKLOG = "XADD backlog" + MESSAGE;
+    /** Once a disk has been full for a while, writes fail instead of waiting for space. */
+    private static final int RECLAIM_MS = 3000;
+
+    private final ScriptedCluster cluster = new ScriptedCluster(3);
+    private Member leader;
+
+    /** Restarts the members with disks of these sizes. Member 1 leads. */
+    private void start(final String mode, final int... diskKib) {
+        for (final Member each : cluster.members) {
+            cluster.cutOff(each);
+            each.disk.size = 1024L * diskKib[each.id - 1];
+            each.limits = new TableLimits(4096, 4096, 16, 100, 100).withTableBytes(each.limits.tableBytes());
+            each.restart();
+        }
+        cluster.connect(cluster.members);
+        leader = cluster.awaitAllFollow();
+        assertEquals(1, leader.id);
+        assertEquals("+OK", leader.ask("COMPACTION " + mode));
+    }
+
+    /** The pauses scale the rate of writes to the size of the disks. */
+    private void write(final int times, final String request) {
+        for (int i = 0; i < times; i++) {
+            final String reply = leader.ask(request);
+            assertFalse(reply.startsWith("-"), reply);
+            cluster.run(5);
+        }
+    }
+
+    private String untilRefused(final IntFunction<String> request) {
+        for (int i = 0; i < 5000; i++) {
+            final String reply = leader.ask(request.apply(i));
+            if (reply.startsWith("-")) {
+                assertTrue(reply.startsWith("-OOM"), reply);
+                return reply;
+            }
+        }
+        throw new AssertionError("never refused");
+    }
+
+    private static String find(final String regex, final Object text) {
+        final Matcher matcher = Pattern.compile(regex).matcher(text.toString());
+        assertTrue(matcher.find(), text::toString);
+        return matcher.group(1);
+    }
+
+    private void assertAllServe(final String request) {
+        cluster.awaitAllFollow();
+        final String expected = leader.ask(request);
+        assertFalse(expected.startsWith("-"), expected);
+        for (final Member each : cluster.members) {
+            assertFalse(each.environment.notices().contains("STOP"), "member " + each.id + " has stopped");
+            assertEquals(expected, each.ask(request));
+        }
+    }
+
+    @Test
+    void autoStartsEarlyEnoughForTheSmallestDisk() {
+        start("auto", 4096, 2048, 512);
+        final Member smallest = cluster.members.get(2);
+        smallest.afterFrame = () -> assertFalse(smallest.disk.isUsingReserve());
+        write(100, BACKLOG);
+        write(2000, CAPPED);
+        assertEquals(":100", leader.ask("XLEN backlog"));
+        assertAllServe("XRANGE backlog - +");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"off,false,COMPACTION auto", "off,true,TRIM \\d+", "auto,true,TRIM \\d+", "on,true,TRIM \\d+"})
+    void warningStatusAndErrorNameACommandThatReleasesTheSpace(
+            final String mode, final boolean hasPlainEntry, final String command) {
+        start(mode, 512, 512, 512);
+        write(hasPlainEntry ? 1 : 0, "APPEND plain");
+        while (leader.disk.freeBytes() > leader.disk.size / 4) {
+            write(1, CAPPED);
+        }
+        find("WARN the disk of member . is running low.* send (" + command + ") to", leader.environment.notices());
+
+        final String named = find("send (" + command + ") to", untilRefused(i -> CAPPED));
+        assertEquals(named, find(" reclaim_with:(\\w+ \\w+) ", leader.ask("STATUS")));
+        assertEquals(hasPlainEntry, leader.ask("READ 0").contains("plain"));
+
+        write(1, named);
+        cluster.run(RECLAIM_MS);
+        write(200, CAPPED);
+        assertAllServe("XRANGE capped - +");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto,DEL backlog", "auto,XTRIM backlog MAXLEN 50", "auto,FLUSHALL", "off,DEL backlog"})
+    void writesStopInStagesAndADeletionResumesThem(final String mode, final String deletion) {
+        start(mode, 512, 512, 512);
+        write(1, "XGROUP CREATE backlog g 0 MKSTREAM");
+        // Large enough that the log is almost all live.
+        final String error = untilRefused(i -> BACKLOG + "v".repeat(1500));
+        final String delivery = "XREADGROUP GROUP g c COUNT 1 STREAMS backlog >";
+        final String id = find(" (\\d+-\\d+) ", leader.ask(delivery));
+        untilRefused(i -> delivery);
+        assertTrue(leader.ask("XCLAIM backlog g d 0 " + id).startsWith("-OOM"));
+        assertEquals(":1", leader.ask("XACK backlog g " + id));
+        untilRefused(i -> "XGROUP SETID backlog g " + i);
+        assertTrue(leader.disk.freeBytes() > 2 * ScriptedCluster.FILE_BYTES);
+        assertAllServe("XRANGE backlog - + COUNT 3");
+
+        write(1, deletion);
+        if (mode.equals("off")) {
+            write(1, find("XTRIM or DEL, and then send (.*) to release", error));
+        }
+        cluster.run(RECLAIM_MS);
+        write(100, BACKLOG);
+        assertAllServe("XLEN backlog");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL backlog", "XTRIM backlog MAXLEN 1", "FLUSHALL"})
+    void deletionWorksOnTheReserveEvenAfterARestart(final String deletion) {
+        start("auto", 512, 512, 512);
+        write(1, "XADD quiet 1 f v");
+        write(100, BACKLOG + "v".repeat(1500));
+        cluster.members.forEach(each -> each.disk.fill());
+        start("auto", 512, 512, 512);
+        cluster.run(30_000);
+        assertTrue(leader.disk.isUsingReserve());
+        assertTrue(leader.ask(BACKLOG).startsWith("-OOM"));
+        assertAllServe("XLEN backlog");
+
+        write(1, deletion);
+        cluster.run(RECLAIM_MS);
+        write(50, BACKLOG);
+        assertAllServe("XRANGE quiet - +");
+    }
+
+    @Test
+    void deletionInATransactionIsAnsweredOnTheReserve() {
+        start("auto", 512, 512, 512);
+        write(1, BACKLOG);
+        cluster.members.forEach(each -> each.disk.fill());
+
+        find("QUEUED (\\*1 :1|-EXECABORT .*OOM)", leader.ask("MULTI", "DEL backlog", "EXEC"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2048,512,540,3", "2048,540,512,2", "512,2048,2048,1"})
+    void messagesNeedRoomOnTheLeaderAndOnAMajority(
+            final int first, final int second, final int third, final String limiting) {
+        start("off", first, second, third);
+        assertEquals(limiting, find("member (\\d) has \\d+ bytes free, and needs \\d+", untilRefused(i -> BACKLOG)));
+
+        // The copies for a TRIM must fit the followers' disks, too.
+        cluster.members.forEach(each -> each.afterFrame = () -> assertFalse(each.disk.isUsingReserve()));
+        final long last = leader.log.lastIndex();
+        write(1, "TRIM " + (last + 1));
+        cluster.run(30_000);
+        assertTrue(leader.log.baseIndex() > last / 2);
+        assertAllServe("XRANGE backlog - +");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"32,32,32768 of member [23]", "64,48,65536 of member 2"})
+    void tableGrowsOnlyAsFarAsAMajorityAllows(final int secondKib, final int thirdKib, final String limit) {
+        cluster.members.get(1).limits = TableLimits.DEFAULT.withTableBytes(1024L * secondKib);
+        cluster.members.get(2).limits = TableLimits.DEFAULT.withTableBytes(1024L * thirdKib);
+        start("off", 4096, 4096, 4096);
+
+        find("table-bytes=(" + limit + ")", untilRefused(i -> "XADD s" + i + " * f v"));
+        assertAllServe("DBSIZE");
+        write(1, "FLUSHALL");
+        write(1, BACKLOG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneFullFollowerDoesNotStopWritesAndCatchesUpLater(final boolean getsLargerDisk) {
+        start("auto", 2048, 2048, 512);
+        final Member full = cluster.members.get(2);
+        write(1, "XADD quiet 1 f v");
+        write(300, BACKLOG + "v".repeat(1500));
+        cluster.run(30_000);
+        assertTrue(full.log.lastIndex() < leader.log.lastIndex());
+        find("(WARN this member's disk is full)", full.environment.notices());
+        final int[] frames = {0};
+        full.afterFrame = () -> frames[0]++;
+        cluster.run(1000);
+        assertTrue(frames[0] < 100, frames[0] + " frames per second");
+
+        if (getsLargerDisk) {
+            full.disk.size = leader.disk.size;
+        } else {
+            write(1, "DEL backlog");
+        }
+        assertAllServe("XRANGE quiet - +");
+        write(50, CAPPED);
+        assertAllServe("XRANGE capped - +");
+        assertFalse(full.disk.isUsingReserve());
+    }
+
+    @Test
+    void smallTrimsCannotFillTheDisk() {
+        start("off", 20_000, 20_000, 20_000);
+        for (int i = 0; i < 100; i++) {
+            leader.ask(Collections.nCopies(50, "XADD small * f v").toArray(String[]::new));
+        }
+        for (final Member member : cluster.members) {
+            member.disk.otherBytes = member.disk.freeBytes() - (2 << 20);
+        }
+        cluster.run(RECLAIM_MS);
+        assertTrue(untilRefused(i -> "XTRIM small MAXLEN " + (4999 - i)).endsWith("must remove half of a stream"));
+        write(1, "XTRIM small MAXLEN 1");
+    }
+
+    @Test
+    void largeDiskThatIsLowGetsNoExtraCheckpoints() {
+        final int diskKib = 100 << 20;
+        start("off", diskKib, diskKib, diskKib);
+        for (int i = 0; i < 600; i++) {
+            leader.ask("XADD " + "s".repeat(200) + i + " * f v");
+        }
+        final int usual = checkpointsUnderLoad();
+        cluster.members.forEach(each -> each.disk.otherBytes = each.disk.size / 5 * 4);
+        final int whenLow = checkpointsUnderLoad();
+        find("(is running low)", leader.environment.notices());
+        assertTrue(usual > 1 && whenLow <= usual + 1, whenLow + " checkpoints instead of " + usual);
+    }
+
+    private int checkpointsUnderLoad() {
+        cluster.run(RECLAIM_MS);
+        final Set<Long> starts = new HashSet<>();
+        for (int i = 0; i < 200; i++) {
+            leader.ask(Collections.nCopies(50, CAPPED).toArray(String[]::new));
+            cluster.run(5);
+            starts.add(leader.log.checkpointStart());
+        }
+        return starts.size();
+    }
+}
