@@ -418,18 +418,21 @@ public final class Replica implements ReplicaPort {
             return;
         }
 
-        directory
-                .members()
-                .ids()
-                .filter(id -> id != config.memberId())
-                .forEach(id -> entrySender.sendProgress(id, config.memberId(), raft.term()));
+        directory.members().ids().filter(id -> id != config.memberId()).forEach(this::sendProgressTo);
+    }
+
+    /** Like any message, it may name only a term that is on disk. */
+    private void sendProgressTo(final int member) {
+        if (raft.isHardStateDurable() && !raft.isDiskStalled()) {
+            entrySender.sendProgress(member, config.memberId(), raft.term());
+        }
     }
 
     private void onBatchPart(final int from, final BatchPart part) {
         raft.onAlive(from);
         raft.onEntriesInFlight(from, part.term());
         if (from == raft.leaderId() && part.term() == raft.term()) {
-            entrySender.sendProgress(from, config.memberId(), raft.term());
+            sendProgressTo(from);
         }
         final PeerMessage whole = part.isEmpty()
                 ? null
