@@ -310,7 +310,8 @@ final class Leader extends Role {
 
     private void onHeartbeatTimer() {
         if (raft.isDiskStalled()) {
-            raft.stepDown("no flush has completed for " + RaftLimits.STALLED_DISK_TIMEOUTS + " election timeouts");
+            raft.stepDown("no write to the disk has completed for " + RaftLimits.STALLED_DISK_TIMEOUTS
+                    + " election timeouts");
         } else if (!progress.hearsMajority(blankFollowers)) {
             raft.stepDown("no majority heard for an election timeout");
         } else {

@@ -65,6 +65,8 @@ public final class Raft {
     /** Since when records have waited without a flush completing; {@link #NEVER} if none are waiting. */
     private long unflushedSinceNs = NEVER;
 
+    private long refusingSinceNs = NEVER;
+
     private long nowNs;
     private long wallClockMs;
     private long lastLeaderContactNs = NEVER;
@@ -343,6 +345,12 @@ public final class Raft {
     public void sendPending() {
         if (unflushedSinceNs == NEVER && durableSeq < log.lastRecordSeq()) {
             unflushedSinceNs = nowNs;
+        }
+        // A log that refuses entries although its disk has space is waiting for a file to be allocated.
+        if (log.acceptsEntries() || !log.hasSpaceForClientEntry(false)) {
+            refusingSinceNs = NEVER;
+        } else if (refusingSinceNs == NEVER) {
+            refusingSinceNs = nowNs;
         }
         role.sendPending();
     }
@@ -734,9 +742,10 @@ public final class Raft {
                 && !isUnflushedForLongerThan(config.electionTimeoutNs());
     }
 
-    /** Returns true if one flush has taken so long that another member should lead. */
+    /** Returns true if one flush or allocation has taken so long that another member should lead. */
     public boolean isDiskStalled() {
-        return isUnflushedForLongerThan(RaftLimits.STALLED_DISK_TIMEOUTS * config.electionTimeoutNs());
+        final long boundNs = RaftLimits.STALLED_DISK_TIMEOUTS * config.electionTimeoutNs();
+        return isUnflushedForLongerThan(boundNs) || (refusingSinceNs != NEVER && nowNs - refusingSinceNs > boundNs);
     }
 
     private boolean isUnflushedForLongerThan(final long boundNs) {

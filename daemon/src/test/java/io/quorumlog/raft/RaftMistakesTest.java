@@ -821,6 +821,24 @@ class RaftMistakesTest {
             assertEquals(RoleKind.FOLLOWER, fixture.role(1));
         }
 
+        /** The mistake: a leader whose next file is never allocated has nothing to flush, and so leads on. */
+        @Test
+        void leaderWhoseLogRefusesEntriesForLongLeavesOffice() {
+            final CoreFixture fixture = streaming();
+            fixture.flush(1);
+            fixture.full(1, true);
+
+            final long limitMs = RaftLimits.STALLED_DISK_TIMEOUTS * ELECTION_TIMEOUT_MS;
+            for (long ms = 0; ms <= limitMs + HEARTBEAT_MS; ms += HEARTBEAT_MS) {
+                assertEquals(RoleKind.LEADER, fixture.role(1));
+                fixture.advance(HEARTBEAT_MS);
+                fixture.receive(1, appendReply(2, 1, 1, 0));
+                fixture.fire(1);
+            }
+
+            assertEquals(RoleKind.FOLLOWER, fixture.role(1));
+        }
+
         /** The mistake (row 25): a follower that flushes answers no heartbeat, and the leader believes it gone. */
         @Test
         void followerAnswersHeartbeatsWhileItsDiskIsBusy() {
