@@ -76,7 +76,7 @@ public final class ClientMain {
         try {
             Options options = Options.parse(args, environment);
             List<byte[]> words = joined(withoutOptions(ArgumentBytes.ofLast(options.wordCount(), args)));
-            WebCommand web = isWeb(words) ? WebCommand.parse(texts(words.subList(1, words.size()))) : null;
+            WebCommand web = isWeb(words) ? WebCommand.parse(Words.texts(words.subList(1, words.size()))) : null;
             if (options.writer() != null && (!words.isEmpty() || isTerminal)) {
                 throw Options.wrong("--writer needs commands from a file or a pipe on standard input");
             }
@@ -105,15 +105,15 @@ public final class ClientMain {
     private boolean run(
             QuorumLogClient client, Options options, AccessOptions access, List<byte[]> words, Output output)
             throws Options.Ends {
-        CommandRunner runner = new CommandRunner(client, options, errors);
+        Session session = new Session(client, options, errors);
         if (words.isEmpty() && isTerminal) {
-            return new Prompt(runner, options, output).run();
+            return new Prompt(session, options, output).run();
         }
         ReplyPrinter printer = new ReplyPrinter(output, false, options.format());
         if (words.isEmpty()) {
-            return new Filter(client, runner, !options.retryUncertain(), printer, errors).run(in);
+            return new Filter(client, session, !options.retryUncertain(), printer, errors).run(in);
         }
-        if (CommandRunner.command(words).equals("multi")) {
+        if (Words.command(words).equals("multi")) {
             errors.line("multi needs several lines: pass multi, the appends and exec on standard input");
             return false;
         }
@@ -121,31 +121,25 @@ public final class ClientMain {
             JsonMessages messages = JsonMessages.of(words, options, client, output);
             if (messages != null) {
                 messages.run(in, errors);
-            } else if (DataCommands.NAMES.contains(CommandRunner.command(words))) {
-                new DataCommands(client, options, access.access(), environment, output, errors).run(texts(words));
+            } else if (DataCommands.NAMES.contains(Words.command(words))) {
+                new DataCommands(client, options, access.access(), environment, output, errors).run(Words.texts(words));
             } else {
-                runner.run(words, printer, () -> false);
+                new CommandRunner(session).run(words, printer, () -> false);
             }
             return true;
         } catch (IOException e) {
             output.flush();
             errors.line(FileErrors.describe(e));
             return false;
-        } catch (QuorumLogException | StreamException | CommandRunner.CommandFailure e) {
+        } catch (QuorumLogException | StreamException | CommandFailure e) {
             output.flush();
-            errors.line(CommandRunner.inWords(e));
+            errors.line(CommandFailure.inWords(e));
             return false;
         }
     }
 
     private static boolean isWeb(List<byte[]> words) {
-        return !words.isEmpty() && CommandRunner.command(words).equals(WebCommand.NAME);
-    }
-
-    private static List<String> texts(List<byte[]> words) {
-        return words.stream()
-                .map(word -> new String(word, StandardCharsets.UTF_8))
-                .toList();
+        return !words.isEmpty() && Words.command(words).equals(WebCommand.NAME);
     }
 
     private AccessOptions access(Options options) throws Options.Ends {
@@ -219,10 +213,10 @@ public final class ClientMain {
     private static List<byte[]> withoutOptions(List<byte[]> words) throws Options.Ends {
         String last = words.isEmpty() ? "" : new String(words.get(words.size() - 1), StandardCharsets.UTF_8);
         boolean isVersion = last.equals("--version");
-        String command = words.size() < 2 ? "" : CommandRunner.command(words);
+        String command = words.size() < 2 ? "" : Words.command(words);
         boolean isText = command.equals("ping") || command.equals("echo");
-        String help = isText ? null : HelpText.of(command);
-        if (help == null || !isVersion && !last.equals("--help") && !last.equals("-h")) {
+        String help = isText ? "" : CliCommands.of(command).helpText();
+        if (help.isEmpty() || !isVersion && !last.equals("--help") && !last.equals("-h")) {
             return words;
         }
         if (words.size() == 2) {
@@ -238,7 +232,9 @@ public final class ClientMain {
         if (marker >= 0) {
             return joined(words, marker, marker + 1);
         }
-        int rest = words.isEmpty() ? Integer.MAX_VALUE : restOfLine(CommandRunner.command(words));
+        int rest = words.isEmpty()
+                ? Integer.MAX_VALUE
+                : CliCommands.of(Words.command(words)).restOfLine();
         return words.size() <= rest + 1L ? words : joined(words, rest, rest);
     }
 
@@ -254,15 +250,5 @@ public final class ClientMain {
         List<byte[]> joined = new ArrayList<>(words.subList(0, kept));
         joined.add(payload.toByteArray());
         return joined;
-    }
-
-    private static int restOfLine(String command) {
-        return switch (command) {
-            case "append", "ping", "echo" -> 1;
-            case "appendif" -> 2;
-            case "appendonce" -> 3;
-            case "appendifonce" -> 4;
-            default -> Integer.MAX_VALUE;
-        };
     }
 }

@@ -14,9 +14,10 @@ final class Completion {
     static String script(CommandSpec options) {
         String name = options.name().substring(options.name().indexOf('/') + 1);
         CommandLine client = new CommandLine(options.name(name));
-        for (String command : CommandRunner.COMMANDS) {
+        for (String command : CliCommands.NAMES) {
             CommandSpec spec = CommandSpec.create();
-            CommandRunner.options(command)
+            CliCommands.of(command)
+                    .options()
                     .forEach(option -> spec.addOption(OptionSpec.builder(option).build()));
             client.addSubcommand(command, spec);
         }

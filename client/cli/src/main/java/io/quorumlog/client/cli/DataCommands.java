@@ -35,7 +35,7 @@ record DataCommands(
     void run(List<String> words) throws Options.Ends, IOException {
         String command = words.get(0).toLowerCase(Locale.ROOT);
         CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
-        for (String option : CommandRunner.options(command)) {
+        for (String option : CliCommands.of(command).options()) {
             spec.addOption(CommandLine.Model.OptionSpec.builder(option)
                     .type(List.of("--state", "--match", "--prefix").contains(option) ? String.class : boolean.class)
                     .build());

@@ -41,10 +41,8 @@ final class Filter {
     /** Longer xadd lines run one at a time, which bounds the memory of those that are read ahead. */
     private static final int SHORT_LINE_BYTES = 8 * 1024;
 
-    private static final List<String> OWN_STREAM_COMMANDS =
-            List.of("xtail", "streams", "groups", "consumers", "pending", "seek", "requeue");
-
     private final QuorumLogClient client;
+    private final Session session;
     private final CommandRunner runner;
     private final boolean pipelined;
     private final ReplyPrinter printer;
@@ -76,9 +74,10 @@ final class Filter {
     }
 
     /** @param pipelined whether appends go out before those before them are done. */
-    Filter(QuorumLogClient client, CommandRunner runner, boolean pipelined, ReplyPrinter printer, ErrorLines errors) {
+    Filter(QuorumLogClient client, Session session, boolean pipelined, ReplyPrinter printer, ErrorLines errors) {
         this.client = client;
-        this.runner = runner;
+        this.session = session;
+        this.runner = new CommandRunner(session);
         this.pipelined = pipelined;
         this.printer = printer;
         this.errors = errors;
@@ -87,7 +86,7 @@ final class Filter {
     /** @return whether every command succeeded. */
     boolean run(InputStream in) {
         LineInput lines = new LineInput(in);
-        long skipped = runner.isNamedWriter() ? resume(lines) : 0;
+        long skipped = session.isNamedWriter() ? resume(lines) : 0;
         if (skipped < 0) {
             return false;
         }
@@ -104,7 +103,7 @@ final class Filter {
                 }
                 if (step.isEnd()) {
                     printer.flush();
-                    if (runner.isInBatch()) {
+                    if (session.isInBatch()) {
                         errors.line("the input ended without exec, so the batch was not appended");
                         return false;
                     }
@@ -127,22 +126,22 @@ final class Filter {
     /** Skips the lines that an earlier run has finished. Returns their number, or -1 after an error. */
     private long resume(LineInput lines) {
         try {
-            ImportPosition position = new ImportPosition(client, runner.writerName());
+            ImportPosition position = new ImportPosition(client, session.writerName());
             long skipped = 0;
             byte[] lastPayload = null;
             for (byte[] line; skipped < position.lines() && (line = lines.next()) != null; skipped++) {
                 List<byte[]> words = wordsOf(line);
-                if (words.size() > 1 && CommandRunner.command(words).startsWith("append")) {
+                if (words.size() > 1 && Words.command(words).startsWith("append")) {
                     lastPayload = words.get(words.size() - 1);
                 }
             }
-            position.check(skipped, lastPayload == null ? null : runner.payload(lastPayload));
+            position.check(skipped, lastPayload == null ? null : session.payload(lastPayload));
             if (skipped > 0) {
                 errors.line("resuming after line " + skipped);
             }
             return skipped;
-        } catch (QuorumLogException | CommandRunner.CommandFailure | StreamException e) {
-            errors.line(CommandRunner.inWords(e));
+        } catch (QuorumLogException | CommandFailure | StreamException e) {
+            errors.line(CommandFailure.inWords(e));
         } catch (IOException e) {
             errors.line("can't read the input: " + e.getMessage());
         }
@@ -151,34 +150,34 @@ final class Filter {
 
     /** An import could never get past a line that fails, so a blank payload is an entry there too. */
     private List<byte[]> wordsOf(byte[] line) {
-        List<byte[]> words = words(line, runner.isEscaped());
-        return runner.isEscaped() || runner.isNamedWriter() ? withBlankPayload(words, line) : words;
+        List<byte[]> words = words(line, session.isEscaped());
+        return session.isEscaped() || session.isNamedWriter() ? withBlankPayload(words, line) : words;
     }
 
     private boolean carryOut(Step step) throws InterruptedException {
         try {
             if (step.trouble != null) {
-                runner.abortBatch();
-                throw new CommandRunner.CommandFailure(step.trouble);
+                session.abortBatch();
+                throw new CommandFailure(step.trouble);
             }
             if (step.append != null) {
                 printer.index(index(step.append));
             } else if (step.isMessage) {
                 printer.reply(StreamWrites.checked(step.words, replyTo(step)));
             } else {
-                runner.atLine(step.lineNumber);
+                session.atLine(step.lineNumber);
                 runner.run(step.words, printer, () -> step.tailMustEnd);
             }
             return true;
-        } catch (QuorumLogException | CommandRunner.CommandFailure e) {
+        } catch (QuorumLogException | CommandFailure e) {
             printer.flush();
             // A named writer stops here, because a later line would make the next run skip this one.
             // After a change of history, later lines would only repeat the error.
             boolean isFinal = e instanceof HistoryChangedException || e.getCause() instanceof HistoryChangedException;
-            ended = runner.isNamedWriter() || isFinal;
+            ended = session.isNamedWriter() || isFinal;
             String reason = ended && !isFinal && e instanceof UncertainException
                     ? e.getMessage() + "; run the same command again to resume"
-                    : CommandRunner.inWords(e);
+                    : CommandFailure.inWords(e);
             errors.line("line " + step.lineNumber + ": " + reason);
             return false;
         }
@@ -234,7 +233,7 @@ final class Filter {
                 }
                 last = step(lineNumber, line, words);
                 steps.put(last);
-                if (last.trouble != null && runner.isNamedWriter()) {
+                if (last.trouble != null && session.isNamedWriter()) {
                     return; // No later line may be appended.
                 }
             }
@@ -271,15 +270,15 @@ final class Filter {
             return new Step(lineNumber, null, null, "longer than " + LineInput.MAX_LINE_BYTES + " bytes");
         }
         if (pipelined
-                && !runner.isInBatch()
+                && !session.isInBatch()
                 && words.size() == 2
-                && CommandRunner.command(words).equals("append")) {
+                && Words.command(words).equals("append")) {
             try {
-                byte[] payload = runner.payload(words.get(1));
+                byte[] payload = session.payload(words.get(1));
                 CompletableFuture<Long> append =
-                        runner.isNamedWriter() ? client.appendAsync(lineNumber, payload) : client.appendAsync(payload);
+                        session.isNamedWriter() ? client.appendAsync(lineNumber, payload) : client.appendAsync(payload);
                 return new Step(lineNumber, null, append, null);
-            } catch (CommandRunner.CommandFailure e) {
+            } catch (CommandFailure e) {
                 return new Step(lineNumber, null, null, e.getMessage());
             } catch (QuorumLogException e) {
                 return new Step(lineNumber, null, CompletableFuture.failedFuture(e), null);
@@ -287,10 +286,10 @@ final class Filter {
         }
         if (isMessage(line, words)) {
             try {
-                Step step = new Step(lineNumber, runner.unescaped(words), null, null);
+                Step step = new Step(lineNumber, session.unescaped(words), null, null);
                 step.isMessage = true;
                 return step;
-            } catch (CommandRunner.CommandFailure e) {
+            } catch (CommandFailure e) {
                 // It fails again when its turn comes, and later lines wait for that.
             }
         }
@@ -299,21 +298,21 @@ final class Filter {
 
     private boolean isMessage(byte[] line, List<byte[]> words) {
         return pipelined
-                && !runner.isNamedWriter()
-                && !runner.isInBatch()
+                && !session.isNamedWriter()
+                && !session.isInBatch()
                 && line.length <= SHORT_LINE_BYTES
                 && !words.isEmpty()
-                && CommandRunner.command(words).equals(StreamWrites.XADD);
+                && Words.command(words).equals(StreamWrites.XADD);
     }
 
     private static boolean isQuit(List<byte[]> words) {
-        String command = CommandRunner.command(words);
+        String command = Words.command(words);
         return words.size() == 1 && (command.equals("quit") || command.equals("exit"));
     }
 
     /** An entry may be empty or hold nothing but blanks. Where payloads are written as they are printed, that one is meant. */
     private static List<byte[]> withBlankPayload(List<byte[]> words, byte[] line) {
-        if (words.size() != 1 || !CommandRunner.command(words).equals("append")) {
+        if (words.size() != 1 || !Words.command(words).equals("append")) {
             return words;
         }
         int end = 0;
@@ -331,7 +330,8 @@ final class Filter {
             words.add(request.argumentBytes(i));
         }
         boolean isForStreams = !words.isEmpty()
-                && (request.isAsInRedis() || OWN_STREAM_COMMANDS.contains(CommandRunner.command(words)));
+                && (request.isAsInRedis()
+                        || CliCommands.of(Words.command(words)).isQuotedAsStreams());
         return isForStreams ? StreamWrites.words(line, isEscaped) : words;
     }
 }

@@ -2,7 +2,6 @@ package io.quorumlog.client.cli;
 
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Runs read and tail with {@code all}: plain entries and the messages of all streams, in the order of the log. */
 @NullMarked
@@ -73,7 +73,7 @@ final class GlobalOrder {
      *
      * @param skips is told of trimmed entries; null: they end the tail.
      */
-    void tail(ErrorLines skips, BooleanSupplier stop) {
+    void tail(@Nullable ErrorLines skips, BooleanSupplier stop) {
         String clusterId = "";
         long end = Long.MAX_VALUE;
         do {
@@ -107,11 +107,11 @@ final class GlobalOrder {
 
     /** The next index to read; not positive while it is unknown. */
     private long next() {
-        return CommandRunner.number(from);
+        return Words.number(from);
     }
 
     private static long commitIndex(Map<String, String> status) {
-        return Math.max(0, CommandRunner.number(status.getOrDefault("commit_index", "")));
+        return Math.max(0, Words.number(status.getOrDefault("commit_index", "")));
     }
 
     private List<Reply> page(String start, long count, long blockMs, boolean isFresh) {
@@ -124,9 +124,9 @@ final class GlobalOrder {
         }
         Reply reply = client.command(words.toArray(new String[0]));
         long first = reply instanceof Reply.Failure failure && failure.code().equals("TRIMMED")
-                ? CommandRunner.number(failure.message().split(" ", 2)[0])
+                ? Words.number(failure.message().split(" ", 2)[0])
                 : 0;
-        trimmedBefore = first > CommandRunner.number(start) ? Math.max(0, first) : 0;
+        trimmedBefore = first > Words.number(start) ? Math.max(0, first) : 0;
         return trimmedBefore > 0 ? List.of() : StreamReplies.array(reply, 0);
     }
 

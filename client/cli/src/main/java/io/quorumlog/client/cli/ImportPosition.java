@@ -3,7 +3,6 @@ package io.quorumlog.client.cli;
 import io.quorumlog.client.Entry;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.TrimmedException;
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import java.util.Arrays;
@@ -27,7 +26,7 @@ final class ImportPosition {
         this.name = name;
         lines = client.lastAppended();
         String wanted = lines > 0 ? name : name + ENDED;
-        CommandRunner.forEachWriter(client, writer -> {
+        LogCommands.forEachWriter(client, writer -> {
             if (writer.get(1) instanceof Reply.Bulk listed && listed.text().equals(wanted)) {
                 adopt(client, writer);
             }

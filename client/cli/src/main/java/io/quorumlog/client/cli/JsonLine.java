@@ -107,8 +107,7 @@ final class JsonLine {
                 List<Reply> pair = StreamReplies.array(consumer, 2);
                 json.writeStartObject();
                 bytes(json, "consumer", StreamReplies.bytes(pair.get(0)));
-                json.writeNumberField(
-                        "pending", CommandRunner.checkedNumber("pending", StreamReplies.bytes(pair.get(1))));
+                json.writeNumberField("pending", Words.checkedNumber("pending", StreamReplies.bytes(pair.get(1))));
                 json.writeEndObject();
             }
             json.writeEndArray();

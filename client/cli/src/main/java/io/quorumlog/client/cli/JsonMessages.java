@@ -67,7 +67,7 @@ final class JsonMessages {
                 words.size() == rest.size() + 1 || (words.size() == rest.size() && options.format() == Format.JSON);
         return isJson
                         && (rest.size() == 2 || (rest.size() == 3 && Arrays.equals(rest.get(2), bytes("*"))))
-                        && CommandRunner.command(words).equals(StreamWrites.XADD)
+                        && Words.command(words).equals(StreamWrites.XADD)
                 ? new JsonMessages(
                         client,
                         output,

@@ -3,7 +3,6 @@ package io.quorumlog.client.cli;
 import io.quorumlog.client.QuorumLogClient;
 import io.quorumlog.client.ServerErrorException;
 import io.quorumlog.client.UncertainException;
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.cli.members.MemberList;
 import io.quorumlog.client.cli.members.MembershipChange;
 import java.util.ArrayList;
@@ -62,9 +61,9 @@ final class MembershipCommand {
     }
 
     private static int id(String word) {
-        long id = CommandRunner.number(word);
-        if (id < 1 || id > CommandRunner.MAX_MEMBER_ID) {
-            throw new CommandFailure("id '" + word + "': must be from 1 to " + CommandRunner.MAX_MEMBER_ID);
+        long id = Words.number(word);
+        if (id < 1 || id > ClusterCommands.MAX_MEMBER_ID) {
+            throw new CommandFailure("id '" + word + "': must be from 1 to " + ClusterCommands.MAX_MEMBER_ID);
         }
         return (int) id;
     }

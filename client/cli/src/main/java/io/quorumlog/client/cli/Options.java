@@ -211,8 +211,7 @@ record Options(
 
     private static String usage(CommandLine commandLine) {
         return commandLine.getUsageMessage(CommandLine.Help.Ansi.OFF).replace(COLON, ':')
-                + HelpText.FOOTER.formatted(
-                        (HelpText.COMMANDS + "\n" + HelpText.RULES).indent(2).stripTrailing());
+                + HelpText.FOOTER.formatted(CliCommands.helpText().indent(2).stripTrailing());
     }
 
     /** What {@code --version} prints. */

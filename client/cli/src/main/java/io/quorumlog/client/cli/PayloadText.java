@@ -50,7 +50,7 @@ final class PayloadText {
     /**
      * The payload for which {@link #escaped} gives this text.
      *
-     * @throws CommandRunner.CommandFailure if something else follows a backslash; the message names its place.
+     * @throws CommandFailure if something else follows a backslash; the message names its place.
      */
     static byte[] unescaped(byte[] text) {
         ByteArrayOutputStream payload = new ByteArrayOutputStream(text.length);
@@ -84,8 +84,8 @@ final class PayloadText {
         return 16 * high + low;
     }
 
-    private static CommandRunner.CommandFailure noEscape(int at) {
-        return new CommandRunner.CommandFailure("the backslash at byte " + at
+    private static CommandFailure noEscape(int at) {
+        return new CommandFailure("the backslash at byte " + at
                 + " of the payload must be followed by \\, n, r, t or xNN with --escaped; nothing was appended");
     }
 

@@ -47,6 +47,7 @@ final class Prompt {
 
     private static final Logger JLINE_LOG = Logger.getLogger("org.jline"); // held, or it would forget its level
 
+    private final Session session;
     private final CommandRunner runner;
     private final Options options;
     private final Output output;
@@ -57,8 +58,9 @@ final class Prompt {
     private boolean isPastedBehind; // whether something was pasted into a line that had begun
     private boolean stopped; // whether Ctrl-C ended that command; guarded by interruption
 
-    Prompt(CommandRunner runner, Options options, Output output) {
-        this.runner = runner;
+    Prompt(Session session, Options options, Output output) {
+        this.session = session;
+        this.runner = new CommandRunner(session);
         this.options = options;
         this.output = output;
     }
@@ -119,7 +121,7 @@ final class Prompt {
                 })
                 .completer((reader, line, candidates) -> {
                     if (line.wordIndex() == 0) {
-                        CommandRunner.COMMANDS.forEach(command -> candidates.add(new Candidate(command)));
+                        CliCommands.NAMES.forEach(command -> candidates.add(new Candidate(command)));
                     }
                 })
                 .variable(LineReader.LINE_OFFSET, 1)
@@ -219,11 +221,11 @@ final class Prompt {
         }
         longestTyped = Math.max(longestTyped, typed.length());
         for (String command : commands(typed, !isPastedBehind)) {
-            List<byte[]> words = Filter.words(command.getBytes(StandardCharsets.UTF_8), runner.isEscaped());
+            List<byte[]> words = Filter.words(command.getBytes(StandardCharsets.UTF_8), session.isEscaped());
             if (words.isEmpty()) {
                 continue;
             }
-            String word = CommandRunner.command(words);
+            String word = Words.command(words);
             if (word.equals("quit") || word.equals("exit")) {
                 return false;
             }
@@ -246,7 +248,7 @@ final class Prompt {
         boolean areCommands = mayBeSeveral
                 && lines.stream()
                         .map(line -> line.strip().split("[ \t]", 2)[0].toLowerCase(Locale.ROOT))
-                        .allMatch(CommandRunner.COMMANDS::contains);
+                        .allMatch(CliCommands.NAMES::contains);
         return areCommands ? lines : List.of(typed.endsWith("\n") ? typed.substring(0, typed.length() - 1) : typed);
     }
 
@@ -258,7 +260,7 @@ final class Prompt {
         beginCommand();
         try {
             runner.run(words, new ReplyPrinter(output, true, options.format()), () -> false);
-        } catch (QuorumLogException | CommandRunner.CommandFailure e) {
+        } catch (QuorumLogException | CommandFailure e) {
             failure = e;
         } finally {
             wasStopped = endCommand();
@@ -266,7 +268,7 @@ final class Prompt {
         }
         if (failure != null) {
             output.line((wasStopped ? "stopped: " : "error: ")
-                    + PayloadText.withoutLayoutControls(CommandRunner.inWords(failure)));
+                    + PayloadText.withoutLayoutControls(CommandFailure.inWords(failure)));
         }
         output.flush();
         return wasStopped;

@@ -25,7 +25,7 @@ record ReadCommand(Start start, long count, long blockMs, boolean isFresh) {
         }
         ReadCommand read = parse(option, rest, option.lastEntries() > 0 ? option.lastEntries() : DEFAULT_COUNT);
         if (read == null) {
-            throw new CommandRunner.CommandFailure("invalid arguments for 'read'; try help read");
+            throw new CommandFailure("invalid arguments for 'read'; try help read");
         }
         return read;
     }
@@ -40,7 +40,7 @@ record ReadCommand(Start start, long count, long blockMs, boolean isFresh) {
                 isFresh = true;
                 continue;
             }
-            long value = ++i < options.size() ? CommandRunner.number(options.get(i)) : -1;
+            long value = ++i < options.size() ? Words.number(options.get(i)) : -1;
             if (value >= 0 && option.equals("count")) {
                 count = value;
             } else if (value >= 0 && option.equals("block")) {

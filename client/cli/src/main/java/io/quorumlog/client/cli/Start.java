@@ -25,7 +25,7 @@ record Start(long index, Instant time, long lastEntries) {
             return new Start(0, null, 0);
         }
         boolean isTime = word.startsWith("@");
-        long number = CommandRunner.number(isTime ? word.substring(1) : word);
+        long number = Words.number(isTime ? word.substring(1) : word);
         if (number < 0) {
             return null;
         }
@@ -50,14 +50,14 @@ record Start(long index, Instant time, long lastEntries) {
         return start;
     }
 
-    static CommandRunner.CommandFailure onlyOne() {
-        return new CommandRunner.CommandFailure("give only one of FROM, --since and --last");
+    static CommandFailure onlyOne() {
+        return new CommandFailure("give only one of FROM, --since and --last");
     }
 
     private static Start last(String value) {
-        long count = CommandRunner.number(value);
+        long count = Words.number(value);
         if (count < 0) {
-            throw new CommandRunner.CommandFailure("--last '" + value + "': a number of entries expected");
+            throw new CommandFailure("--last '" + value + "': a number of entries expected");
         }
         return new Start(0, null, count);
     }
@@ -65,7 +65,7 @@ record Start(long index, Instant time, long lastEntries) {
     static Instant time(String value, Instant now) {
         Instant time = TimeText.parse(value, now);
         if (time == null) {
-            throw new CommandRunner.CommandFailure("--since '" + value + "': expected " + TimeText.EXPECTED);
+            throw new CommandFailure("--since '" + value + "': expected " + TimeText.EXPECTED);
         }
         return time;
     }

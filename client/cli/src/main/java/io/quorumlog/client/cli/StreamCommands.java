@@ -1,7 +1,6 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.GroupReader;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.StreamInfo;
@@ -132,7 +131,7 @@ final class StreamCommands {
         if (at < 0 || !words.get(at).equalsIgnoreCase("count")) {
             return Long.MAX_VALUE;
         }
-        long count = CommandRunner.checkedNumber("count", words.get(at + 1).getBytes(StandardCharsets.UTF_8));
+        long count = Words.checkedNumber("count", words.get(at + 1).getBytes(StandardCharsets.UTF_8));
         words.subList(at, at + 2).clear();
         return count;
     }

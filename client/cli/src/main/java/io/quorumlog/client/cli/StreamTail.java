@@ -1,6 +1,5 @@
 package io.quorumlog.client.cli;
 
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.Message;
 import io.quorumlog.client.streams.MessageId;
 import io.quorumlog.client.streams.StreamInfo;

@@ -1,7 +1,6 @@
 package io.quorumlog.client.cli;
 
 import io.quorumlog.client.QuorumLogClient;
-import io.quorumlog.client.cli.CommandRunner.CommandFailure;
 import io.quorumlog.client.streams.StreamReplies;
 import io.quorumlog.codec.resp.Reply;
 import io.quorumlog.codec.server.QuotedWords;
@@ -36,7 +35,7 @@ final class StreamWrites {
     private static boolean isMarker(List<byte[]> before, byte[] word) {
         return before.size() >= FIRST_VALUE
                 && Arrays.equals(word, REST)
-                && CommandRunner.command(before).equals(XADD);
+                && Words.command(before).equals(XADD);
     }
 
     /** Splits the line of a stream command. With {@code isEscaped}, the caller will unescape each word once more. */
@@ -66,8 +65,8 @@ final class StreamWrites {
 
     /** A blocking xreadgroup waits in short requests, so that it may wait longer than the timeout for a reply. */
     static Reply sendOne(QuorumLogClient client, List<byte[]> words) {
-        int at = CommandRunner.command(words).equals("xreadgroup") ? blockTime(words) : -1;
-        long blockMs = at < 0 ? -1 : CommandRunner.number(new String(words.get(at), StandardCharsets.UTF_8));
+        int at = Words.command(words).equals("xreadgroup") ? blockTime(words) : -1;
+        long blockMs = at < 0 ? -1 : Words.number(new String(words.get(at), StandardCharsets.UTF_8));
         if (blockMs < 0) {
             return send(client, List.of(words)).get(0);
         }
@@ -89,7 +88,7 @@ final class StreamWrites {
         int found = -1;
         int at = 1;
         while (at < words.size() - 1) {
-            String option = CommandRunner.command(words.subList(at, at + 1));
+            String option = Words.command(words.subList(at, at + 1));
             if (option.equals("streams")) {
                 break;
             }
@@ -111,7 +110,7 @@ final class StreamWrites {
         if (!isUncertain(reply)) {
             throw new CommandFailure(StreamReplies.explain(failure));
         }
-        String outcome = CommandRunner.command(words).equals(XADD)
+        String outcome = Words.command(words).equals(XADD)
                 ? "the message may or may not be in the stream"
                 : "the stream may or may not have changed";
         throw new CommandFailure(failure.text() + "; " + outcome + ": check before you retry");

@@ -56,7 +56,7 @@ final class TailCommand {
                 flush(tail);
                 return behindGap(tail.position(), e);
             } catch (HistoryChangedException e) {
-                throw new CommandRunner.CommandFailure(e.getMessage() + (state == null ? "" : state.advice()));
+                throw new CommandFailure(e.getMessage() + (state == null ? "" : state.advice()));
             } finally {
                 flush(tail);
             }
@@ -89,7 +89,7 @@ final class TailCommand {
         String gap = "trimmed before they were read: entries " + missed + " to " + (first - 1) + ", " + (first - missed)
                 + " in total; ";
         if (skips == null) {
-            throw new CommandRunner.CommandFailure(gap + "use --skip-trimmed to continue at " + first);
+            throw new CommandFailure(gap + "use --skip-trimmed to continue at " + first);
         }
         skips.line(gap + "continuing at " + first);
         return first;

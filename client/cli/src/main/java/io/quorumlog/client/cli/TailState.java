@@ -23,13 +23,13 @@ final class TailState {
     private String clusterId = "";
     private Position saved; // null: there is none yet
 
-    /** @throws CommandRunner.CommandFailure if there is a file that can't be read, or holds something else. */
+    /** @throws CommandFailure if there is a file that can't be read, or holds something else. */
     TailState(byte[] name) {
         String text = new String(name, StandardCharsets.UTF_8);
         try {
             file = Path.of(text).toAbsolutePath();
             if (file.getFileName() == null || !Files.isWritable(file.getParent())) {
-                throw new CommandRunner.CommandFailure("can't write " + text + ": can't create files in its directory");
+                throw new CommandFailure("can't write " + text + ": can't create files in its directory");
             }
             if (Files.notExists(file)) {
                 return;
@@ -42,9 +42,9 @@ final class TailState {
             saved = Position.parse(content);
             clusterId = saved.clusterId();
         } catch (IOException | InvalidPathException e) {
-            throw new CommandRunner.CommandFailure("can't read " + text + ": " + e.getMessage());
+            throw new CommandFailure("can't read " + text + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {
-            throw new CommandRunner.CommandFailure(text + " is not a valid state file for tail --state");
+            throw new CommandFailure(text + " is not a valid state file for tail --state");
         }
     }
 
@@ -65,11 +65,11 @@ final class TailState {
         }
     }
 
-    /** @throws CommandRunner.CommandFailure if the file tells of another cluster's log. */
+    /** @throws CommandFailure if the file tells of another cluster's log. */
     void checkCluster(String id) {
         if (!id.isEmpty() && !clusterId.isEmpty() && !id.equals(clusterId)) {
-            throw new CommandRunner.CommandFailure(file + " belongs to cluster " + clusterId + ", but this is cluster "
-                    + id + ": delete the file to start over, or check --servers");
+            throw new CommandFailure(file + " belongs to cluster " + clusterId + ", but this is cluster " + id
+                    + ": delete the file to start over, or check --servers");
         }
         clusterId = id.isEmpty() ? clusterId : id;
     }
@@ -92,7 +92,7 @@ final class TailState {
             }
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new CommandRunner.CommandFailure("can't write " + file + ": " + e.getMessage());
+            throw new CommandFailure("can't write " + file + ": " + e.getMessage());
         }
         saved = new Position(clusterId, index, term, timestampMs);
     }

@@ -39,7 +39,7 @@ final class TornLine {
                 file.truncate(begin);
             }
         } catch (IOException e) {
-            throw new CommandRunner.CommandFailure("can't inspect the end of the output: " + e.getMessage());
+            throw new CommandFailure("can't inspect the end of the output: " + e.getMessage());
         }
     }
 

@@ -17,8 +17,8 @@ final class Transaction {
     /** @param condition of appendif, or null. */
     void add(Long condition, byte[] payload) {
         if (condition != null && last != null && !condition.equals(last)) {
-            throw new CommandRunner.CommandFailure("all conditions of a batch refer to the log before it, so " + last
-                    + " and " + condition + " can't both hold");
+            throw new CommandFailure("all conditions of a batch refer to the log before it, so " + last + " and "
+                    + condition + " can't both hold");
         }
         queue(
                 condition == null
@@ -39,8 +39,8 @@ final class Transaction {
         bytes += length;
         if (commands.size() == QuorumLogClient.MAX_BATCH_ENTRIES
                 || (!commands.isEmpty() && bytes > QuorumLogClient.MAX_BATCH_BYTES)) {
-            throw new CommandRunner.CommandFailure("a batch holds at most " + QuorumLogClient.MAX_BATCH_ENTRIES
-                    + " entries and " + QuorumLogClient.MAX_BATCH_BYTES + " bytes");
+            throw new CommandFailure("a batch holds at most " + QuorumLogClient.MAX_BATCH_ENTRIES + " entries and "
+                    + QuorumLogClient.MAX_BATCH_BYTES + " bytes");
         }
         commands.add(command);
     }
@@ -56,7 +56,7 @@ final class Transaction {
      */
     void exec(QuorumLogClient client, long lastNumber, ReplyPrinter printer) {
         if (aborted) {
-            throw new CommandRunner.CommandFailure("the batch was discarded because of an earlier error");
+            throw new CommandFailure("the batch was discarded because of an earlier error");
         }
         if (commands.size() == payloads.size()) {
             append(client, lastNumber).forEach(printer::index);
@@ -65,7 +65,7 @@ final class Transaction {
         Reply reply = StreamWrites.checked(List.of(StreamReplies.words("exec")), client.transaction(commands));
         printer.reply(reply);
         if (StreamReplies.array(reply, 0).stream().anyMatch(Reply.Failure.class::isInstance)) {
-            throw new CommandRunner.CommandFailure("a command of the transaction failed, and the others took effect");
+            throw new CommandFailure("a command of the transaction failed, and the others took effect");
         }
     }
 
