@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * <p>In every reachable state, Raft must get only whole batches, and a batch that is resent in order must arrive.
  *
- * <p>Run it with {@code java models/BatchPartsModel.java}. It checks the rules, not their implementation.
+ * <p>Run it with {@code java daemon/simulation/models/BatchPartsModel.java}. It checks the rules, not their implementation.
  */
 final class BatchPartsModel {
     enum Rule {

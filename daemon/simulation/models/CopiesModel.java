@@ -11,7 +11,7 @@ import java.util.TreeSet;
  * commit in any order; votes arrive late. Looks for a leader that lacks what is committed, and for two entries
  * committed at one index.
  *
- * <p>Run it with {@code java models/CopiesModel.java}. It checks the rules, not their implementation.
+ * <p>Run it with {@code java daemon/simulation/models/CopiesModel.java}. It checks the rules, not their implementation.
  */
 final class CopiesModel {
     /** What {@code docs/internals/blank-members.md} demands of a member that runs on an older copy. */
